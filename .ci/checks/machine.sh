@@ -4,12 +4,16 @@
 # Tools that some tests compare with; `mvn verify` passes without them.
 packages=(clang libclang-rt-14-dev make gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user
           b3sum libdigest-sha3-perl shellcheck util-linux procps systemd mypy pyflakes3 iproute2 nftables conntrack rsync
-          exfat-fuse exfatprogs bindfs rclone python3-sphinx python3-myst-parser furo kcat python3-kafka)
+          exfat-fuse exfatprogs bindfs rclone python3-sphinx python3-myst-parser furo kcat python3-kafka etcd-client openssl)
 if command -v apt-get >/dev/null && [ "$(id -u)" = 0 ]; then
     export DEBIAN_FRONTEND=noninteractive
     apt-get update -qq
     apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null
-    if ! command -v promtool >/dev/null; then # only unpacked, because the package would start a server
+    if ! command -v etcd >/dev/null; then # only unpacked, because the package would start a server
+        (cd "$work" && apt-get download -qq -o APT::Sandbox::User=root etcd-server && dpkg-deb -x etcd-server_*.deb etcd)
+        PATH=$PATH:$work/etcd/usr/bin
+    fi
+    if ! command -v promtool >/dev/null; then # the same
         (cd "$work" && apt-get download -qq -o APT::Sandbox::User=root prometheus && dpkg-deb -x prometheus_*.deb prometheus)
         PATH=$PATH:$work/prometheus/usr/bin
     fi

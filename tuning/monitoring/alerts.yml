@@ -36,6 +36,24 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "No other site copies a stream of {{ $labels.instance }}. Add the stream there, and check its permissions."
+      - alert: VenationLinkOneDisk
+        expr: venation_link_in_sync_sites < 2
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No other site is in sync with {{ $labels.instance }}, so none can take over. See `venation link status`."
+      - alert: VenationLinkArbiterDown
+        expr: venation_link_arbiter_up == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its arbiter, which is unreachable or full. `venation link status` has the error."
+      - alert: VenationLinkFailoverPaused
+        expr: venation_link_failover_paused == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Automatic failover is paused at {{ $labels.instance }}. End that with `venation link arbiter --resume`."
       - alert: VenationLinkStalled
         expr: venation_link_stalled == 1
         for: 1m

@@ -481,14 +481,15 @@ public final class JournalControl implements JournalView, AutoCloseable {
     /**
      * Sleeps until the durable position of a site changes. It can return early, but not because of an interrupt.
      *
-     * @param count     as for {@link #replicated}.
-     * @param sequence  the method returns at once if this frame is durable at so many sites.
+     * @param count     as for {@link #replicated}. With an arbiter, it can be 0.
+     * @param sequence  the method returns at once if this frame is durable at so many sites, and in the in-sync set if there is one.
      * @param timeoutNs longest sleep. Before Linux 5.16, it can miss the change of a second site at its very start. A source of release 0.1.0 ends no sleep.
      */
     public void awaitReplicated(final int count, final long sequence, final long timeoutNs) {
         final long word = hints.get(PeerTable.SITES_WORD_OFFSET);
         final long changes = get(Gauge.CONFIRMATIONS);
-        if (replicated(count) <= sequence) {
+        final SiteState state = state();
+        if (Watermark.confirmed(this, state, count, state.epoch().id()) <= sequence) {
             hints.await(PeerTable.SITES_WORD_OFFSET, word, Gauge.CONFIRMATIONS.offset, changes, timeoutNs);
         }
     }
@@ -554,6 +555,12 @@ public final class JournalControl implements JournalView, AutoCloseable {
         return peers.replicated(count, epochId, state().epoch().id().equals(epochId) ? durable() : 0);
     }
 
+    /** Returns the end of the frames that one directory has confirmed in an epoch, for the link's own classes. Allocates nothing. */
+    @Override
+    public long confirmedBy(final long directoryTag, final UUID epochId) {
+        return peers.confirmedBy(directoryTag, epochId);
+    }
+
     /**
      * Keeps each segment until it is durable at a number of other sites, whatever the {@link Retention} of any process is. A
      * new site begins at the first kept frame, so {@link #replicated} would otherwise include frames that exist nowhere.
@@ -561,12 +568,18 @@ public final class JournalControl implements JournalView, AutoCloseable {
      * @param count of sites, 0..{@value #PEER_LIMIT}. It applies until the next call. A copy ignores it.
      */
     public void requireSites(final int count) {
+        requireSites(count, false);
+    }
+
+    /** Does the same. With {@code followsSet}, the in-sync set replaces the number while the stream has an arbiter. */
+    public void requireSites(final int count, final boolean followsSet) {
         try {
-            if (state().requiredSites != count) {
+            if (state().requiredSites != count || state().followsSet != followsSet) {
                 final long reached = Watermark.of(this);
                 keeper.tryUpdate(
                         state -> {
                             state.requiredSites = count;
+                            state.followsSet = followsSet;
                             state.watermark = Math.max(state.watermark, reached);
                         },
                         StoreFiles.PLAIN);
@@ -582,10 +595,15 @@ public final class JournalControl implements JournalView, AutoCloseable {
      * with blocks, it finds the sequences of producers in as many frames as a segment has.
      */
     long deletable() {
-        final int count =
-                Math.max(state().requiredSites, hints.requiredSitesHint()); // an earlier release sets only the hint
+        final SiteState state = state();
+        final int hint = hints.requiredSitesHint(); // an earlier release sets only the hint
+        final int count = hint > state.requiredSites ? hint : state.countedSites();
         final long last = hints.isRewinding() ? 0 : durable() - 1;
-        final long end = count == 0 || isCopy() ? last : Math.min(last, replicated(count));
+        final long end = isCopy()
+                ? last
+                : Math.min(
+                        last,
+                        Watermark.confirmed(this, state, count, state.epoch().id()));
         return hasBlocks() ? end - header().segmentFrames() : end;
     }
 

@@ -152,7 +152,22 @@ public final class PeerStatus {
     }
 
     private long checkedKey(final long directoryTag, final long keyTag) {
+        return checkedKey(nameHash, directoryTag, keyTag);
+    }
+
+    private static long checkedKey(final long nameHash, final long directoryTag, final long keyTag) {
         return (keyTag & KEY_MASK) | (mix(mix(nameHash, directoryTag), keyTag & KEY_MASK) & ~KEY_MASK);
+    }
+
+    /** Returns the tag of the peer's directory, for the link's own classes; 0 if it is unknown or damaged. */
+    public long directoryTag() {
+        return directoryTag(memory, 0);
+    }
+
+    static long directoryTag(final MemorySegment memory, final long entry) {
+        final long tag = (long) LONG.getAcquire(memory, entry + PeerEntryEncoder.directoryTagEncodingOffset());
+        final long key = (long) LONG.getAcquire(memory, entry + PeerEntryEncoder.keyTagEncodingOffset());
+        return tag != 0 && key == checkedKey(nameHash(memory, entry), tag, key) ? tag : 0;
     }
 
     /** Returns whether the entry has exactly this identity. */

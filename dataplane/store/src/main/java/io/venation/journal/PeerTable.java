@@ -80,6 +80,18 @@ final class PeerTable {
         return replicated;
     }
 
+    /** Returns what a directory has confirmed. Its entry can get another identity meanwhile, so that is read twice. */
+    long confirmedBy(final long directoryTag, final UUID epochId) {
+        for (int i = 0; i < PEER_LIMIT; i++) {
+            final long entry = PEERS_OFFSET + (long) i * PEER_LENGTH;
+            if (PeerStatus.directoryTag(memory, entry) == directoryTag) {
+                final long confirmed = confirmedAt(i, epochId, 0);
+                return PeerStatus.directoryTag(memory, entry) == directoryTag ? confirmed : 0;
+            }
+        }
+        return 0;
+    }
+
     /** Lowers the positions that no proof confirms, because a writer of an earlier release trusts them. */
     void correctHints(final UUID epochId) {
         for (int i = 0; i < PEER_LIMIT; i++) {

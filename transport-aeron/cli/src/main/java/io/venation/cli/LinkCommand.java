@@ -1,5 +1,6 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.command.link.LinkArbiterCommand;
 import io.venation.cli.internal.command.link.LinkConsumerCommand;
 import io.venation.cli.internal.command.link.LinkDeleteCommand;
 import io.venation.cli.internal.command.link.LinkForgetCommand;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             LinkRunCommand.class,
             LinkPromoteCommand.class,
+            LinkArbiterCommand.class,
             LinkListCommand.class,
             OrderCommand.Create.class,
             LinkDeleteCommand.class,

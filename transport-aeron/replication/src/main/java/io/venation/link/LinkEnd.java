@@ -96,6 +96,24 @@ public final class LinkEnd implements AutoCloseable {
             final List<String> peers,
             final LinkSite.Options options)
             throws IOException {
+        return site(plane, keys, address, peers, options, null);
+    }
+
+    /**
+     * Starts a site, as above, that fails over by itself.
+     *
+     * @param failover the same arbiter at all sites; null for none.
+     * @return the running site.
+     * @throws IOException as above.
+     */
+    public static LinkEnd site(
+            final LatticePlane plane,
+            final KeyDirectory keys,
+            final String address,
+            final List<String> peers,
+            final LinkSite.Options options,
+            final Failover failover)
+            throws IOException {
         final LinkEnd end = new LinkEnd(plane, keys, address);
         final NodeAddress local = NodeAddress.toListen(address, plane::doWork);
         final SequencedMap<String, LinkSink.Source> sources = new LinkedHashMap<>();
@@ -116,7 +134,8 @@ public final class LinkEnd implements AutoCloseable {
                             end.settings.mtuLength(),
                             plane.driver()::lineStatus,
                             end::log),
-                    options);
+                    options,
+                    failover);
             return end.start(site, () -> end.drain(site, site.core().source(), !peers.isEmpty()), site.core()::catchUp);
         } catch (final UncheckedIOException e) {
             throw e.getCause();

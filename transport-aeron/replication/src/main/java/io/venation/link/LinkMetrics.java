@@ -5,6 +5,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.StreamContent;
+import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Timing;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.read.MessageSearch;
@@ -42,6 +43,7 @@ public record LinkMetrics(Path directory) implements Metrics.Source {
             addTiming(samples, Metric.LINK_FSYNC_SECONDS, control, Timing.FSYNC);
             addTiming(samples, Metric.LINK_COMMIT_SECONDS, control, Timing.COMMIT);
             addStream(samples, status, nowMs);
+            addMembers(samples, control.state());
             addNotes(samples, GapNote.list(directory, control));
             addConsumers(samples, control);
             status.sites().forEach(site -> addSite(samples, site));
@@ -99,6 +101,16 @@ public record LinkMetrics(Path directory) implements Metrics.Source {
             samples.add(Metric.LINK_BEHIND_SECONDS, status.behind().ms() / 1e3);
         } else {
             samples.add(Metric.LINK_COPIES, (double) status.copyCount());
+        }
+    }
+
+    private static void addMembers(final Samples samples, final SiteState state) {
+        if (state.members != null) {
+            samples.add(Metric.LINK_ARBITER_UP, state.members.health().problem().isEmpty() ? 1 : 0);
+            samples.add(Metric.LINK_FAILOVER_PAUSED, state.members.health().isPaused() ? 1 : 0);
+            if (state.role().leads()) {
+                samples.add(Metric.LINK_IN_SYNC_SITES, state.members.size());
+            }
         }
     }
 

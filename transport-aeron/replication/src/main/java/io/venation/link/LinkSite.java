@@ -11,6 +11,9 @@ import io.venation.link.internal.aeron.AgentTurns;
 import io.venation.link.internal.aeron.SessionChannel;
 import io.venation.link.internal.aeron.SourceServer;
 import io.venation.link.internal.aeron.Threads;
+import io.venation.link.internal.arbiter.Arbiter;
+import io.venation.link.internal.arbiter.EtcdArbiter;
+import io.venation.link.internal.site.Arbitration;
 import io.venation.link.internal.site.Promotion;
 import io.venation.link.internal.site.Site;
 import io.venation.link.internal.wire.LinkProtocol;
@@ -25,8 +28,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.SystemEpochClock;
@@ -38,6 +43,8 @@ import org.agrona.concurrent.SystemEpochClock;
  * <p>One thread drives {@link #doWork()}, which can wait for the disk. {@link LinkEnd#site} runs a site on a plane.
  */
 public final class LinkSite implements Agent, AutoCloseable {
+    private static final long LEAVE_MS = 1_000;
+
     /** Lists the directories of the streams. The last part of each is the name of its stream. */
     @FunctionalInterface
     public interface Directories {
@@ -55,6 +62,13 @@ public final class LinkSite implements Agent, AutoCloseable {
         default boolean isRequired(final Path directory) {
             return true;
         }
+
+        /**
+         * Adds a stream that the arbiter knows, so that the next list has it. Otherwise this site cannot take over. The default adds none.
+         *
+         * @param name of a directory. It has no slash, and does not begin with a dot.
+         */
+        default void add(final String name) throws IOException {}
     }
 
     /**
@@ -103,6 +117,9 @@ public final class LinkSite implements Agent, AutoCloseable {
             Function<Publication, LineStatus> lines,
             Consumer<String> log) {}
 
+    /** Null without automatic failover. */
+    private final Arbiter arbiter;
+
     private final Site site;
     private final SourceServer server;
     private final AgentTurns turns;
@@ -115,28 +132,51 @@ public final class LinkSite implements Agent, AutoCloseable {
      * @throws IllegalArgumentException if the name is invalid, or two streams have the same name.
      */
     public LinkSite(final SessionContext context, final Network network, final Options options) throws IOException {
+        this(context, network, options, null);
+    }
+
+    /**
+     * Does the same for a site that fails over by itself. All its streams then have one original.
+     *
+     * @param failover the same arbiter at all sites; null for none.
+     */
+    public LinkSite(final SessionContext context, final Network network, final Options options, final Failover failover)
+            throws IOException {
         if (!PeerStatus.isName(network.name())) {
             throw new IllegalArgumentException(
                     "name=" + network.name() + ": must have 1.." + PeerStatus.NAME_LIMIT + " bytes of printable text");
         }
         turns = new AgentTurns(context.aeron());
-        site = new Site(
-                Threads.environment(context, turns),
-                new Site.Options(
-                        network.name(),
-                        toInternal(options.directories()),
-                        options.creates(),
-                        options.rewinds(),
-                        options.restarts(),
-                        options.retention(),
-                        FrameJournal.SEGMENT_FRAMES,
-                        network.log()),
-                network.peers().entrySet().stream()
-                        .filter(peer -> !isOwnAddress(network, peer.getKey()))
-                        .map(peer -> new Site.Peer(
-                                peer.getKey(),
-                                SessionChannel.dialer(context, LinkProtocol.SITE_PROTOCOL, peer.getValue()::endpoint)))
-                        .toList());
+        arbiter = failover == null ? null : new EtcdArbiter(failover);
+        try {
+            site = new Site(
+                    Threads.environment(context, turns),
+                    new Site.Options(
+                            network.name(),
+                            toInternal(options.directories()),
+                            options.creates(),
+                            options.rewinds(),
+                            options.restarts(),
+                            options.retention(),
+                            FrameJournal.SEGMENT_FRAMES,
+                            failover == null
+                                    ? null
+                                    : new Arbitration.Settings(
+                                            arbiter,
+                                            failover.minInSync(),
+                                            failover.silence().toNanos()),
+                            network.log()),
+                    network.peers().entrySet().stream()
+                            .filter(peer -> !isOwnAddress(network, peer.getKey()))
+                            .map(peer -> new Site.Peer(
+                                    peer.getKey(),
+                                    SessionChannel.dialer(
+                                            context, LinkProtocol.SITE_PROTOCOL, peer.getValue()::endpoint)))
+                            .toList());
+        } catch (final IOException | RuntimeException e) {
+            CloseHelper.close(arbiter);
+            throw e;
+        }
         try {
             server = new SourceServer(
                     context,
@@ -146,10 +186,18 @@ public final class LinkSite implements Agent, AutoCloseable {
                     network.mtu(),
                     network.lines());
         } catch (final RuntimeException e) {
-            site.close();
+            CloseHelper.closeAll(site, arbiter);
             throw e;
         }
-        turns.open(() -> Closing.all(server, site));
+        turns.open(() -> Closing.all(this::leave, server, site, () -> CloseHelper.close(arbiter)));
+    }
+
+    /** If this fails, the original drops this site after its silence. */
+    private void leave() {
+        site.leave()
+                .handle((_, _) -> null)
+                .completeOnTimeout(null, LEAVE_MS, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     private static Site.Directories toInternal(final Directories directories) {
@@ -162,6 +210,11 @@ public final class LinkSite implements Agent, AutoCloseable {
             @Override
             public boolean isRequired(final Path directory) {
                 return directories.isRequired(directory);
+            }
+
+            @Override
+            public void add(final String name) throws IOException {
+                directories.add(name);
             }
         };
     }

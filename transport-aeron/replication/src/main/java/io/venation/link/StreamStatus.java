@@ -7,6 +7,7 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import java.io.IOException;
@@ -165,9 +166,12 @@ public record StreamStatus(
             if (Watermark.isAlone(state)) {
                 warnings.add(ALONE_WARNING);
             }
-            if (state.isWritable() && state.requiredSites > 0 && sites.isEmpty()) {
+            if (state.isWritable() && state.countedSites() > 0 && sites.isEmpty()) {
                 warnings.add(
                         "no other site copies this stream, so the writer waits. Start one with this stream, and give it the permission to read it");
+            }
+            if (state.members != null) {
+                addArbiterWarnings(warnings, state);
             }
             sites.forEach(site -> addWarnings(warnings, site, state));
             addConsumerWarnings(warnings, directory, control);
@@ -209,6 +213,33 @@ public record StreamStatus(
             return Role.ORIGINAL;
         }
         return state.role().fence() == null ? Role.HANDING_OVER : Role.SUPERSEDED;
+    }
+
+    private static void addArbiterWarnings(final List<String> warnings, final SiteState state) {
+        final Members members = state.members;
+        if (!members.health().problem().isEmpty()) {
+            warnings.add("the arbiter cannot be used, so the in-sync set cannot change, and no site takes over: "
+                    + members.health().problem());
+        }
+        if (members.health().isPaused()) {
+            warnings.add("automatic failover is paused. To end that: venation link arbiter URL --resume");
+        }
+        if (!state.role().leads()) {
+            if (!members.health().isMember()) {
+                warnings.add(
+                        "this site is not in the in-sync set, so it cannot take over. It joins when it has caught up, if it has the permission to promote");
+            }
+        } else if (members.size() == 0) {
+            warnings.add(
+                    "the arbiter does not name this site as the original, so it acknowledges nothing as in-sync. It needs the arbiter, and an answer of each peer if the record is new. If a peer is lost: venation link promote --force --alone");
+        } else if (members.health().isIsolated()) {
+            warnings.add("this original reaches neither the arbiter nor a member, so another site can have taken over");
+        } else if (!members.isComplete()) {
+            warnings.add("the in-sync set has " + members.size() + " of the " + members.minimum()
+                    + " sites of --min-in-sync, so writers wait");
+        } else if (members.size() == 1) {
+            warnings.add("only this site is in sync, so new messages are on one disk, and no site can take over");
+        }
     }
 
     private static void addWarnings(final List<String> warnings, final Peer site, final SiteState state) {

@@ -67,12 +67,9 @@ final class Appender implements AutoCloseable {
                 this::onWritten);
         try {
             final SiteState state = writer.journal.control().state();
-            if (state.requiredSites != Originals.siteCount(settings.acknowledgement())) {
+            if (!Originals.isRequired(state, settings.acknowledgement())) {
                 throw new StoreException(
                         directory, "cannot record its acknowledgement, because the disk is full. Free space");
-            }
-            if (settings.followsAlone()) {
-                writer.tracker.followAlone();
             }
             next = writer.recovered.number();
             start = Position.of(state, next);

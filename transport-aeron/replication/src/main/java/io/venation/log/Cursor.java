@@ -144,7 +144,10 @@ public final class Cursor implements AutoCloseable {
             return false;
         }
         final SiteState state = reader.control().state();
-        return state.isWritable() && state.requiredSites > 0 && !Watermark.isAlone(state);
+        return state.isWritable()
+                && (state.countedSites() > 0
+                        || (state.members != null && !state.members.awaited().isEmpty()))
+                && !Watermark.isAlone(state);
     }
 
     private int read(final int limit) throws IOException {

@@ -49,6 +49,9 @@ final class Keeper implements AutoCloseable {
     private static final Phase NO_WRITER = new Starting("its writer has not started");
     private static final Phase UNCONFIRMED = new Starting(
             "this original has earlier messages that no other site has confirmed. Connect one, or call continueAlone() if it is lost");
+    private static final Phase UNRECORDED = new Starting("the arbiter does not name this site as the original");
+    private static final Phase ISOLATED =
+            new Refusing("this original reaches neither its arbiter nor another site. Append at the other site", null);
     private static final Phase NOT_ORIGINAL =
             new Refusing("this site is not the original. Append at the original, or promote this site", null);
     private static final Phase CLOSED = new Refusing("the site is closed", null);
@@ -198,6 +201,8 @@ final class Keeper implements AutoCloseable {
             enter(NOT_ORIGINAL);
         } else if (appender == null && !openAppender()) {
             return openedNs + CHECK_NS - System.nanoTime();
+        } else if (!state.invitesWriters()) {
+            enter(state.members.size() == 0 ? UNRECORDED : ISOLATED);
         } else if (!(phase instanceof Open)) {
             enter(UNCONFIRMED); // first, so that a confirmation wakes this thread
             enter(isConfirmed() ? new Open(appender) : UNCONFIRMED);

@@ -337,12 +337,13 @@ public final class Log {
      * Lets this original acknowledge each message that is on its own disk, until another site has caught up. Meanwhile, the loss of this
      * site loses such messages.
      *
-     * @throws IllegalStateException if the {@link Site.Builder} has set an acknowledgement that needs other sites. It never becomes weaker.
+     * @throws IllegalStateException if the {@link Site.Builder} has set a number of other sites. It never becomes weaker.
      * @throws IOException          if this site is not the original, or the disk fails.
      * @throws InterruptedException if the thread is interrupted.
      */
     public void continueAlone() throws IOException, InterruptedException {
-        if (!settings.followsAlone() && settings.acknowledgement() instanceof Acknowledgement.Replicated) {
+        if (settings.acknowledgement() instanceof Acknowledgement.Replicated
+                && !settings.acknowledgement().equals(Acknowledgement.IN_SYNC)) {
             throw new IllegalStateException(
                     directory + ": cannot continue alone, because the builder's acknowledgement needs another site");
         }

@@ -10,12 +10,10 @@ import org.agrona.ErrorHandler;
 /**
  * Contains what all logs of a site share.
  *
- * @param followsAlone whether {@link Log#continueAlone} weakens the acknowledgement.
- * @param compression  null keeps that of each stream.
+ * @param compression null keeps that of each stream.
  */
 record Settings(
         Acknowledgement acknowledgement,
-        boolean followsAlone,
         Compression compression,
         MessageLimits limits,
         long timeoutNs,

@@ -8,6 +8,7 @@ import io.venation.journal.JournalDirectory;
 import io.venation.journal.Retention;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
+import io.venation.link.Failover;
 import io.venation.link.LinkEnd;
 import io.venation.link.LinkSite;
 import io.venation.link.internal.JournalSearch;
@@ -58,10 +59,7 @@ public final class Site implements AutoCloseable {
             settings = new Settings(
                     Objects.requireNonNullElse(
                             builder.acknowledgement,
-                            builder.peers.isEmpty()
-                                    ? new Acknowledgement.Durable()
-                                    : new Acknowledgement.Replicated(1)),
-                    builder.acknowledgement == null,
+                            builder.peers.isEmpty() ? new Acknowledgement.Durable() : Acknowledgement.IN_SYNC),
                     builder.compression,
                     context.messageLimits(),
                     builder.timeoutNs,
@@ -72,15 +70,23 @@ public final class Site implements AutoCloseable {
                     Objects.requireNonNullElseGet(builder.keys, () -> new KeyDirectory(KeyDirectory.defaultPath())),
                     builder.address,
                     builder.peers,
-                    new LinkSite.Options(
-                            () -> List.copyOf(directories),
-                            builder.creates,
-                            builder.rewinds,
-                            false,
-                            builder.retention));
+                    new LinkSite.Options(new Streams(), builder.creates, builder.rewinds, false, builder.retention),
+                    builder.failover);
         } catch (final IOException | RuntimeException | Error e) {
             CloseHelper.quietClose(ownPlane);
             throw e;
+        }
+    }
+
+    private final class Streams implements LinkSite.Directories {
+        @Override
+        public List<Path> list() {
+            return List.copyOf(directories);
+        }
+
+        @Override
+        public void add(final String name) {
+            directories.add(directoryOf(name));
         }
     }
 
@@ -188,6 +194,7 @@ public final class Site implements AutoCloseable {
         private Retention retention = Retention.ALL;
         private Acknowledgement acknowledgement;
         private Compression compression;
+        private Failover failover;
         private long timeoutNs = Duration.ofSeconds(30).toNanos();
 
         private Builder(final Path home) {
@@ -248,11 +255,17 @@ public final class Site implements AutoCloseable {
         }
 
         /**
-         * Sets what an acknowledged message survives. {@link Log#continueAlone()} cannot weaken this. By default, it is on the disks of this site and
-         * of one other, or of this site alone if it has no peer.
+         * Sets what an acknowledged message survives. The default is {@link Acknowledgement#IN_SYNC}, or the disk of this site if it has
+         * no peer. {@link Log#continueAlone()} cannot weaken a number of sites.
          */
         public Builder acknowledge(final Acknowledgement value) {
             acknowledgement = Objects.requireNonNull(value, "acknowledgement");
+            return this;
+        }
+
+        /** Lets the sites fail over by themselves, with all their streams. Each needs the same arbiter. */
+        public Builder failover(final Failover value) {
+            failover = Objects.requireNonNull(value, "failover");
             return this;
         }
 

@@ -30,6 +30,10 @@ public enum Metric {
     LINK_ALONE("alone", "1 while Kafka's acks=all waits for no other site, after link promote --alone, else 0."),
     LINK_COPIES(
             "copies", "At an original: the other sites that are connected, or have confirmed frames in this epoch."),
+    LINK_IN_SYNC_SITES(
+            "sites in sync", "At an original with an arbiter: the size of the in-sync set, 0 if it is not recorded."),
+    LINK_ARBITER_UP("arbiter", "1 if the site can use its arbiter, else 0."),
+    LINK_FAILOVER_PAUSED("failover paused", "1 while the operator has paused automatic failover, else 0."),
     LINK_GAPS("recorded gaps", "Gaps that an operator has recorded in the last 64 epochs."),
     LINK_GAP_NOTES("notes of gaps", "Notes in the journal about certain or possible gaps in the input of the writer."),
     LINK_TIME_AHEAD_SECONDS("time ahead", "By how much the time of the last message is ahead of the clock."),

@@ -23,6 +23,8 @@ public interface JournalView {
 
     long replicated(int count, UUID epochId);
 
+    long confirmedBy(long directoryTag, UUID epochId);
+
     long get(Gauge gauge);
 
     void set(Gauge gauge, long value);

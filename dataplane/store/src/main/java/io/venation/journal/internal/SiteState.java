@@ -74,6 +74,12 @@ public final class SiteState {
     /** See {@link JournalControl#requireSites}. */
     public int requiredSites;
 
+    /** Whether the last writer needs only the in-sync set. Without an arbiter, {@link #requiredSites} stands for that set. */
+    public boolean followsSet;
+
+    /** Null without an arbiter. */
+    public Members members;
+
     public Hold hold = new Hold(List.of(), List.of(), Long.MAX_VALUE);
 
     /** The {@link Watermark} of this epoch is not below this frame. */
@@ -117,6 +123,19 @@ public final class SiteState {
         return role instanceof Role.Original;
     }
 
+    /** Returns whether clients should write here. With an arbiter, an original does not invite them if another site can have replaced it. */
+    public boolean invitesWriters() {
+        return isWritable()
+                && (members == null
+                        || Watermark.isAlone(this)
+                        || (members.size() > 0 && !members.health().isIsolated()));
+    }
+
+    /** Returns for how many other sites the last writer waits, besides the in-sync set. */
+    public int countedSites() {
+        return followsSet && members != null ? 0 : requiredSites;
+    }
+
     /** Returns whether this site has left an epoch in a conflict. */
     public boolean hasAbandoned(final UUID epochId) {
         return departures.containsKey(epochId) && departures.get(epochId).isAbandoned();
@@ -148,7 +167,7 @@ public final class SiteState {
         }
         lineage = next;
         watermark = 0;
-
+        members = members == null ? null : members.unrecorded();
         request = null;
     }
 
@@ -191,6 +210,12 @@ public final class SiteState {
         Fields.writeNames(out, hold.consumers());
         out.writeLong(hold.bytes());
         out.writeLong(watermark);
+        if (followsSet || members != null) {
+            out.writeBoolean(followsSet);
+            if (Fields.writePresence(out, members)) {
+                members.write(out);
+            }
+        }
     }
 
     /** Reads what {@link #write} has written. */
@@ -221,6 +246,10 @@ public final class SiteState {
         state.history = in.readNBytes(in.readInt());
         state.hold = new Hold(Fields.readNames(in), Fields.readNames(in), in.readLong());
         state.watermark = in.available() > 0 ? in.readLong() : 0;
+        if (in.available() > 0) {
+            state.followsSet = in.readBoolean();
+            state.members = in.readBoolean() ? Members.read(in) : null;
+        }
         return state;
     }
 }

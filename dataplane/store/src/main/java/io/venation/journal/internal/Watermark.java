@@ -5,7 +5,7 @@ import java.util.UUID;
 
 /**
  * Computes the high watermark of a journal: the end of the frames that are durable here, and at as many other sites as the last writer
- * requires. It starts at the first frame of each epoch. Any thread. Allocates nothing.
+ * requires. With an arbiter, they are also durable at each member of the in-sync set. It starts at the first frame of each epoch. Any thread. Allocates nothing.
  */
 public final class Watermark {
     /** Lets each durable frame count. A state has this value while its original is alone, and a source can announce it. */
@@ -24,7 +24,7 @@ public final class Watermark {
     /** Returns what a source tells its sinks. If one other site is enough, each sink is that site. */
     public static long toAnnounce(final JournalView control) {
         final SiteState state = control.state();
-        return hasOwnSites(state) && state.requiredSites <= 1 ? ALL : limit(control, state);
+        return hasOwnSites(state) && state.members == null && state.requiredSites <= 1 ? ALL : limit(control, state);
     }
 
     /**
@@ -36,11 +36,21 @@ public final class Watermark {
         if (!hasOwnSites(state)) {
             return ALL;
         }
-        return isAlone(state) && state.requiredSites > 0
+        return isAlone(state) && state.countedSites() > 0
                 ? Math.max(
                         state.epoch().sequence(),
                         control.replicated(state.requiredSites, state.epoch().id()))
                 : of(control);
+    }
+
+    /** Returns the end of the frames that a number of other sites, and the in-sync set if there is one, have confirmed in an epoch. */
+    public static long confirmed(
+            final JournalView control, final SiteState state, final int siteCount, final UUID epochId) {
+        final long counted = siteCount == 0 ? ALL : control.replicated(siteCount, epochId);
+        if (state.members == null) {
+            return counted;
+        }
+        return state.epoch().id().equals(epochId) ? Math.min(counted, state.members.confirmed(control, epochId)) : 0;
     }
 
     private static boolean hasOwnSites(final SiteState state) {
@@ -51,7 +61,7 @@ public final class Watermark {
         final UUID epochId = state.epoch().id();
         final long confirmed;
         if (hasOwnSites(state)) {
-            confirmed = state.requiredSites == 0 ? ALL : control.replicated(state.requiredSites, epochId);
+            confirmed = confirmed(control, state, state.countedSites(), epochId);
         } else {
             final long word = control.get(Gauge.SOURCE_WATERMARK);
             confirmed = word == pack(word >>> CHECK_BITS, epochId) ? word >>> CHECK_BITS : 0;

@@ -147,13 +147,16 @@ final class Topic implements AutoCloseable {
             try (MessageSearch search = search()) { // it must not keep a deleted segment for long
                 final long startNs = System.nanoTime();
                 while (!isLost && System.nanoTime() - startNs < CHECK_NS) {
-                    final long replicated = control.replicated(Math.max(1, control.state().requiredSites));
+                    final SiteState state = control.state();
+                    final int siteCount = Math.max(state.members == null ? 1 : 0, state.countedSites());
+                    final long replicated = Watermark.confirmed(
+                            control, state, siteCount, state.epoch().id());
                     refresh(search);
                     writers.check();
                     if (progress.sequence >= control.durable()) {
                         watch.await(IDLE_NS);
                     } else if (progress.sequence == Watermark.of(control)) {
-                        control.awaitReplicated(Math.max(1, progress.state.requiredSites), replicated, REPLICATION_NS);
+                        control.awaitReplicated(siteCount, replicated, REPLICATION_NS);
                     }
                 }
                 readers.closeIdle();

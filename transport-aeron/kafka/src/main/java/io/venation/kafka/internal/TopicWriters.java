@@ -34,7 +34,7 @@ final class TopicWriters implements AutoCloseable {
     /** Returns the writer, or throws the error for the client. */
     TopicWriter require(final boolean waitsForAll) {
         final SiteState state = topic.presentProgress().state();
-        if (!state.isWritable()) {
+        if (!state.invitesWriters()) {
             throw Errors.NOT_LEADER_OR_FOLLOWER.exception("this site is not the original of the stream");
         }
         if (waitsForAll && !Watermark.isAlone(state)) {
@@ -45,7 +45,11 @@ final class TopicWriters implements AutoCloseable {
     }
 
     private void requireSites(final SiteState state) {
-        final int required = Originals.siteCount(writing.acknowledgement());
+        if (state.members != null && !state.members.isComplete()) {
+            throw Errors.NOT_ENOUGH_REPLICAS.exception(
+                    "the in-sync set has " + state.members.size() + " of " + state.members.minimum() + " sites");
+        }
+        final int required = Originals.siteCount(writing.acknowledgement(), state);
         if (required == 0 || System.nanoTime() - connectedNs < 0) {
             return;
         }

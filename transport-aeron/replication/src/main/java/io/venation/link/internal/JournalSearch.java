@@ -24,7 +24,15 @@ public final class JournalSearch {
 
     /** Returns whether {@code --all-in} takes a subdirectory with this name for a stream. */
     public static boolean isStreamName(final String name) {
-        return !name.startsWith(".") && !name.equals("lost+found");
+        return !name.isEmpty() && !name.startsWith(".") && !name.contains("/") && !name.equals("lost+found");
+    }
+
+    /** Returns the journals in a parent. Returns the directory itself if it is a journal, or contains none. */
+    public static List<Path> journalsAt(final Path directory) throws IOException {
+        final List<Path> children = isJournal(directory) || !Files.isDirectory(directory)
+                ? List.of()
+                : allIn(directory).stream().filter(JournalSearch::isJournal).toList();
+        return children.isEmpty() ? List.of(directory) : children;
     }
 
     /** Returns the subdirectories that {@code --all-in} runs, in the order of their names. */

@@ -81,8 +81,9 @@ record LinkStreamsStatus(PageOption.Streams streams) implements Metrics.Source {
 
     private static boolean isWritable(final Path directory) {
         try (JournalControl control = JournalControl.open(directory)) {
-            return StreamStatus.of(directory, control, System.currentTimeMillis())
-                    .isWritable();
+            return control.state().invitesWriters()
+                    && StreamStatus.of(directory, control, System.currentTimeMillis())
+                            .isWritable();
         } catch (final IOException _) { // there is no journal yet, or details() shows the error
             return false;
         }

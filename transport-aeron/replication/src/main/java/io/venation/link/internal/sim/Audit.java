@@ -209,6 +209,7 @@ final class Audit {
         for (Message message = last; message != null; message = message.previous) {
             stream.add(message);
         }
+        world.setAudit.requireAll(stream);
         for (Reign reign = last.reign; reign != null && !reign.isRolledBack; reign = reign.parent) {
             if (reign.safe != null && !stream.contains(reign.safe)) {
                 world.fail(reign.safe + " was acknowledged by all sites, and is lost");

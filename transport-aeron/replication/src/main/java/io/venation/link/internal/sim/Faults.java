@@ -89,6 +89,9 @@ final class Faults {
     void end() {
         world.trace("the faults end");
         world.network.heal();
+        if (world.arbiter != null) {
+            world.arbiter.heal();
+        }
         world.programs.forEach(program -> program.mount.killAfter(0));
         for (final Host host : world.hosts) {
             host.killsNextProgram = false;

@@ -39,7 +39,9 @@ public enum LinkFault {
     /** With keys, a sink notices at once that its source has ended, because the TCP connection closes. */
     RESETS,
     /** The operator runs {@code link rewind} and {@code link restart} instead of restarting a service, and forgets absent sites. */
-    COMMANDS;
+    COMMANDS,
+    /** The services fail over by themselves. They lose their arbiter for seconds, and their requests to it are late or lost. */
+    ARBITER;
 
     /** Returns whether this kind changes how the sites and the operator react, and has no time of its own. */
     boolean isHabit() {

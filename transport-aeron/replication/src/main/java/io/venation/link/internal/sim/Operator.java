@@ -1,6 +1,7 @@
 package io.venation.link.internal.sim;
 
 import io.venation.journal.FrameJournal;
+import io.venation.journal.internal.Epoch;
 import io.venation.link.internal.scrub.Gaps;
 import io.venation.link.internal.write.Originals;
 import java.util.Comparator;
@@ -23,6 +24,7 @@ final class Operator {
     private long verifyMs;
     private long remedyMs = Long.MAX_VALUE;
     private int copyRemedyCount;
+    private boolean hasRemedied;
 
     Operator(final World world) {
         this.world = world;
@@ -59,7 +61,8 @@ final class Operator {
         nextMs = world.soon(300);
         world.hosts.stream()
                 .filter(host -> host.holdings.isOriginal() && !host.isDrilled)
-                .max(Comparator.comparingInt(host -> host.holdings.reign.index))
+                .max(Comparator.<Host, Boolean>comparing(host -> world.setAudit.isRecorded(host.holdings.state.epoch()))
+                        .thenComparingInt(host -> host.holdings.reign.index))
                 .ifPresent(host -> original = host);
         final Host host = world.any(world.hosts);
         if (isHealing()) {
@@ -81,7 +84,8 @@ final class Operator {
                 && Objects.equals(host.holdings.reign, original.holdings.reign)
                 && !world.siteAudit.hasTwinMessage(host)
                 && host.advises(CONFLICT);
-        links.maintain(host, !host.equals(original) && !host.isInDrill() && !hasWon);
+        links.maintain(
+                host, !host.equals(original) && !host.isInDrill() && !hasWon && (world.arbiter == null || hasRemedied));
     }
 
     /** Starts to make a copy the original. After a forced promotion, the former one can continue for some time. */
@@ -91,7 +95,7 @@ final class Operator {
             return;
         }
         if (world.hasService || world.chance(30)) {
-            promote(host, !world.hasService || world.chance(40));
+            promote(host, !world.hasService || world.chance(world.arbiter == null ? 40 : 5));
             return;
         }
         host.stop(SinkProgram.class);
@@ -109,6 +113,7 @@ final class Operator {
         if ((host.isDrilled || !host.isInDrill())
                 && host.running(PromoteProgram.class).isEmpty()) {
             host.stop(SinkProgram.class);
+            world.setAudit.isWaived |= isForced;
             final Program command = new PromoteProgram(world, host, isForced);
             command.start();
             command.step();
@@ -134,8 +139,24 @@ final class Operator {
         }
         if (world.nowMs() >= remedyMs) {
             remedyMs = world.nowMs() + PATIENCE_MS;
+            hasRemedied = true;
+            if (world.arbiter != null
+                    && !world.setAudit.isWaived
+                    && !world.has(LinkFault.DAMAGE)
+                    && world.hosts.stream().noneMatch(this::hasDeletedFork)
+                    && !world.has(LinkFault.ROLLBACK)) {
+                world.fail("the sites do not recover without the operator");
+            }
             remedy();
         }
+    }
+
+    /** A copy of a deposed original can delete the frames that a rewind needs. */
+    private boolean hasDeletedFork(final Host host) {
+        return host.holdings.state != null
+                && original.holdings.state != null
+                && host.holdings.state.lineage.fork(original.holdings.state.lineage, Epoch::sequence)
+                        < host.holdings.state.first;
     }
 
     private boolean endsDrill(final Host host) {
@@ -156,12 +177,16 @@ final class Operator {
                 .toList();
         if (isChainBlocked()) {
             connectAllSites();
-        } else if (!original.holdings.isOriginal()) {
+        } else if (!original.holdings.isOriginal()
+                || (original.holdings.state.members != null && original.holdings.state.members.size() == 0)) {
             final Host latest = world.hosts.stream()
                     .filter(host -> host.holdings.reign != null && !host.isDrilled && !host.isInDrill())
                     .max(Comparator.comparingInt(host -> host.holdings.reign.index))
                     .orElse(null);
             if (latest != null) {
+                if (world.arbiter != null) { // an original that the arbiter does not name can have a writer
+                    latest.stop(WriterProgram.class);
+                }
                 promote(latest, true);
             } else if (world.roles.isRolledBack()
                     && world.hosts.stream().allMatch(host -> host.holdings.reign == null)) {

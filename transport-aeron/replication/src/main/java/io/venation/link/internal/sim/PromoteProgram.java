@@ -78,6 +78,7 @@ final class PromoteProgram extends Program {
         if (result != null
                 && isAudited()
                 && result.isChanged()
+                && !world.setAudit.isRecorded(result.epoch()) // the arbiter has come first
                 && result.epoch().cause() == Epoch.Cause.TAKE_OVER
                 && parent.equals(host.holdings.reign.parent)) {
             checkLoss(result);

@@ -104,11 +104,16 @@ final class Roles {
         }
         final boolean isAllowed = reign.parent == null
                 ? isRolledBack || world.peers(host).stream().allMatch(peer -> peer.holdings.reign == null)
-                : promoted.contains(host);
+                : promoted.contains(host) || isRecorded(epoch);
         if (!isAllowed) {
             world.fail(host + " has made itself the original");
         }
         return reign;
+    }
+
+    /** The operator can have replaced the row meanwhile. */
+    private boolean isRecorded(final Epoch epoch) {
+        return world.setAudit.isRecorded(epoch) || (world.arbiter != null && world.setAudit.isWaived);
     }
 
     private void checkRole(final Host host, final SiteState state, final Reign reign) {
@@ -124,6 +129,7 @@ final class Roles {
             world.fail(host + " is a second original of " + reign);
         } else if (state.role().isCopy()
                 && reign.host.equals(host)
+                && world.arbiter == null
                 && promoted.stream().allMatch(host::equals)) {
             world.fail("the original at " + host + " has become a copy");
         } else if (latest.host.isDrilled && !host.isDrilled && !latest.equals(joined.get(host))) {

@@ -32,11 +32,13 @@ final class ServiceProgram extends Program {
                         restarts,
                         host.retention,
                         Host.SEGMENT_FRAMES,
+                        world.arbiter == null ? null : world.arbiter.settingsFor(this),
                         this::log),
                 peers.stream()
                         .map(peer -> new Site.Peer(
                                 world.hasKeys ? peer.name : peer.address, world.network.dialer(this, peer)))
                         .toList()));
+        own(() -> site.leave());
         world.network.listen(this, site.source()::accept);
     }
 

@@ -40,8 +40,10 @@ final class Users {
                 && world.chance(writers.getFirst().result() == null ? 8 : 50)) {
             writers.getFirst().stop();
         } else if (writers.isEmpty() && (site.isOriginal() || world.chance(30)) && !host.isLocked()) {
-            new WriterProgram(world, host, world.random.nextInt(world.hosts.size()), 5 + world.random.nextInt(60))
-                    .start();
+            final int siteCount = world.arbiter != null && world.chance(75)
+                    ? WriterProgram.IN_SYNC
+                    : world.random.nextInt(world.hosts.size());
+            new WriterProgram(world, host, siteCount, 5 + world.random.nextInt(60)).start();
         } else if (world.chance(40)) {
             read(host);
         }

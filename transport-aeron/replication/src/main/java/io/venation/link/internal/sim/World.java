@@ -36,6 +36,11 @@ final class World implements AutoCloseable {
     final SiteAudit siteAudit = new SiteAudit(this);
     final ConsumerAudit consumerAudit = new ConsumerAudit(this);
 
+    final SetAudit setAudit = new SetAudit(this);
+
+    /** Null unless the services fail over by themselves. */
+    final SimulatedArbiter arbiter;
+
     /** Makes the choices of the {@link Fleet}, so that they change no other run. */
     final SplittableRandom plan;
 
@@ -88,6 +93,7 @@ final class World implements AutoCloseable {
                 case RETENTION, CLONES -> 25;
                 case PERMISSIONS, ONE_WAY -> 35;
                 case FAILOVER, DAMAGE -> 70;
+                case ARBITER -> 30;
                 default -> 50;
             };
             final boolean isDrawn = kind.isHabit()
@@ -97,19 +103,24 @@ final class World implements AutoCloseable {
                 faults.add(kind);
             }
         }
+        if (has(LinkFault.ARBITER)) { // it needs sites that all know and trust each other
+            faults.removeAll(EnumSet.of(
+                    LinkFault.SITES, LinkFault.CLONES, LinkFault.PERMISSIONS, LinkFault.PEERS, LinkFault.COMMANDS));
+        }
         isOperated = faults.stream().anyMatch(LinkFault::isOperation);
         if (plans(30) && isOperated && possible.contains(LinkFault.RETENTION)) {
             faults.add(LinkFault.RETENTION);
         }
         final int shape = Math.max(random.nextInt(4), plans(50) && isOperated ? 2 : 0);
-        isChain = shape == 3;
-        hasService = chance(50) || isOperated;
+        isChain = shape == 3 && !has(LinkFault.ARBITER);
+        hasService = chance(50) || isOperated || has(LinkFault.ARBITER);
+        arbiter = has(LinkFault.ARBITER) ? new SimulatedArbiter(this) : null;
         holds = chance(50) && has(LinkFault.RETENTION);
         while (hosts.size() < (shape < 2 ? 2 : 3)) {
             hosts.add(newMachine());
         }
         hosts.getFirst().creates = true;
-        hosts.getLast().isDrilled = hasService && shape == 2 && chance(30);
+        hosts.getLast().isDrilled = hasService && shape == 2 && chance(30) && arbiter == null;
         if (has(LinkFault.PERMISSIONS) && shape >= 2) {
             hosts.get(1 + plan.nextInt(2)).isDrilled = true;
         }
@@ -171,6 +182,9 @@ final class World implements AutoCloseable {
 
     /** Gives most processes a turn, in a random order, and advances the time. */
     void step() {
+        if (arbiter != null) {
+            arbiter.step();
+        }
         final List<Program> order = new ArrayList<>(programs);
         Collections.shuffle(order, random);
         int work = 0;

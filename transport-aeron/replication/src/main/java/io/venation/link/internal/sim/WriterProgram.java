@@ -26,6 +26,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class WriterProgram extends Program {
     static final int LONGEST = 40_000;
 
+    /** Stands for the number of sites of a writer that waits for the in-sync set. */
+    static final int IN_SYNC = -1;
+
     private static final int QUEUE_LENGTH = 1 << 17;
     private static final long SWITCHOVER_MS = 2_000;
 
@@ -33,6 +36,7 @@ final class WriterProgram extends Program {
     private record Request(long first, long end, boolean needsWatermark) {}
 
     private final int siteCount;
+    private final boolean followsSet;
     private final SendingThread sending = new SendingThread("write", this::onFatal, true);
     private final Queue<Message> unwritten = new ArrayDeque<>();
     private final List<Request> requests = new ArrayList<>();
@@ -54,8 +58,14 @@ final class WriterProgram extends Program {
 
     /** Creates a writer that waits for a number of other sites, and offers a number of messages. */
     WriterProgram(final World world, final Host host, final int siteCount, final int messageCount) {
-        super(world, host, siteCount == 0 ? "writer" : "writer with replicated=" + siteCount);
-        this.siteCount = siteCount;
+        super(
+                world,
+                host,
+                siteCount == IN_SYNC
+                        ? "in-sync writer"
+                        : siteCount == 0 ? "writer" : "writer with replicated=" + siteCount);
+        followsSet = siteCount == IN_SYNC;
+        this.siteCount = Math.max(0, siteCount);
         remaining = messageCount;
     }
 
@@ -67,7 +77,9 @@ final class WriterProgram extends Program {
         }
         writer = own(new JournalWriter(
                 directory,
-                siteCount == 0 ? new Acknowledgement.Durable() : new Acknowledgement.Replicated(siteCount),
+                followsSet
+                        ? Acknowledgement.IN_SYNC
+                        : siteCount == 0 ? new Acknowledgement.Durable() : new Acknowledgement.Replicated(siteCount),
                 host.retention,
                 compression(),
                 !world.producers.isEmpty(),
@@ -215,9 +227,19 @@ final class WriterProgram extends Program {
                     message = message.previous) {
                 if (message.number < count && isChecked(message, message.number == count - 1)) {
                     world.audit.onAcknowledged(host, reign, message, siteCount);
+                    auditSet(message, followsSet || siteCount > 0);
                 }
             }
             acknowledged = count;
+        }
+    }
+
+    private void auditSet(final Message message, final boolean waitsForSet) {
+        if (waitsForSet
+                && world.arbiter != null
+                && message.number >= writer.recovered.number()
+                && writer.journal.control().state().members != null) {
+            world.setAudit.onAcknowledged(message);
         }
     }
 
@@ -254,6 +276,7 @@ final class WriterProgram extends Program {
                 world.audit.onAcknowledged(host, reign, message, request.needsWatermark && hasOwnSites ? siteCount : 0);
                 if (request.needsWatermark) {
                     world.audit.onBelowWatermark(host, message);
+                    auditSet(message, hasOwnSites);
                 }
             }
         }

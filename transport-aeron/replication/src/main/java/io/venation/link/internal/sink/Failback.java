@@ -147,10 +147,14 @@ final class Failback {
         high = Math.min(journal.next(), reply.durable()) + 1;
 
         likelyFork = lineage == null ? NONE : journal.control().state().lineage.fork(lineage, Epoch::sequence);
-        if (likelyFork > low
+        // With an arbiter, a site also rewinds to a fork that the source has deleted, because it then restarts by
+        // itself.
+        final boolean needsSource = journal.control().state().members == null;
+        if (likelyFork > (needsSource ? low : journal.control().first() - 1)
                 && likelyFork < Math.min(high, journal.next())
                 && lane.dialect().hasEpochs()
                 && reachesStartOfEpoch()) {
+            high = likelyFork > low ? high : likelyFork + 1;
             low = likelyFork;
             isLowEqual = true;
         }

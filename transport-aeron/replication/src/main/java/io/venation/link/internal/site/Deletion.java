@@ -1,6 +1,8 @@
 package io.venation.link.internal.site;
 
 import io.venation.journal.JournalDirectory;
+import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.state.StateFiles;
 import io.venation.link.internal.JournalSearch;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
@@ -49,6 +51,12 @@ public final class Deletion {
                 throw new StoreException(stream, "contains no journal, so it is not deleted. Name one stream");
             }
         }
+    }
+
+    /** Returns the order that must succeed before {@link #begin}, and stay open until then; or null if the stream has no arbiter. */
+    public OrderWait newOrder() throws IOException {
+        final SiteState state = StateFiles.read(directory);
+        return state == null || state.members == null ? null : new OrderWait(directory, Order.DELETE, clock);
     }
 
     /** Takes the stream from the site, durably. */

@@ -34,6 +34,11 @@ final class Following {
 
     private SinkStream copy;
 
+    /** What the last decision was allowed to do. With a new permission, the peers that were given up get another attempt at once. */
+    private boolean rewinds;
+
+    private boolean restarts;
+
     /** If this original lacks its last frames: the end up to which it has fetched them. Otherwise -1. */
     private long healedEnd = -1;
 
@@ -77,6 +82,11 @@ final class Following {
         if (hasFailed()) {
             giveUp(nowNs);
         }
+        if ((!rewinds && stream.allows(Order.REWIND)) || (!restarts && stream.allows(Order.RESTART))) {
+            refusals.clear();
+        }
+        rewinds = stream.allows(Order.REWIND);
+        restarts = stream.allows(Order.RESTART);
         refusals.entrySet().removeIf(refusal -> isOutdated(refusal.getKey(), refusal.getValue()));
         final boolean heals = state != null && state.isWritable() && updateHealing();
         final SourceChoice choice = new SourceChoice(stream, state, heals ? healedEnd : -1);
@@ -205,11 +215,6 @@ final class Following {
             stream.served.peers.named(followed.peer()).alert(Alert.NEEDS_REWIND);
         }
         stop();
-    }
-
-    /** Tries the peers that were given up again, without a pause. */
-    void retry() {
-        refusals.clear();
     }
 
     /** Releases the journal, so that it can take another role. */

@@ -16,7 +16,9 @@ public enum Order {
     /** Move the frames that a new original lacks to a tail. */
     REWIND,
     /** Continue after frames that no peer has any more. */
-    RESTART;
+    RESTART,
+    /** Remove the stream from the record of the arbiter. No option allows that. */
+    DELETE;
 
     private final String lock = SiteLocks.RUN + "/" + command();
 

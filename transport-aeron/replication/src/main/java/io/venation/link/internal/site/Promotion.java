@@ -86,6 +86,8 @@ public final class Promotion implements AutoCloseable {
             missing = missing(directory, control, kernels);
             renews = isForced
                     && (control.expectedEnd() > control.durable()
+                            || (control.state().members != null
+                                    && control.state().members.size() == 0)
                             || reader.lacksLastFrame()
                             || control.peers().stream()
                                     .anyMatch(peer -> peer.alert() == Alert.CONFLICT
@@ -103,11 +105,23 @@ public final class Promotion implements AutoCloseable {
         return Losses.describe(directory, control, kernels, List.of());
     }
 
-    /** Enters an epoch as its original. The same write stores the outcome as the answer to the command, one part in each line. */
-    static void lead(final FrameJournal journal, final Epoch epoch, final String missing, final List<String> warnings)
+    /**
+     * Enters an epoch as its original. The same write stores the outcome as the answer to the command, one part in each line.
+     *
+     * @param overruled the epoch at the arbiter that a forced take-over replaces, or null.
+     */
+    static void lead(
+            final FrameJournal journal,
+            final Epoch epoch,
+            final String missing,
+            final List<String> warnings,
+            final UUID overruled)
             throws IOException {
         final String outcome = missing + "\n" + String.join("\n", warnings);
-        journal.lead(epoch, state -> state.request = new SiteState.Request(epoch.id(), false, outcome));
+        journal.lead(epoch, state -> {
+            state.request = new SiteState.Request(epoch.id(), false, outcome);
+            state.members = state.members == null ? null : state.members.overruling(overruled);
+        });
     }
 
     /**
@@ -256,7 +270,8 @@ public final class Promotion implements AutoCloseable {
                     journal.nextEpoch(UUID.randomUUID(), Epoch.Cause.TAKE_OVER),
                     missing(directory, control, kernels),
                     List.of(
-                            "no other site was asked, because no `venation link run` serves this directory. Data that only its peers have is given up"));
+                            "no other site was asked, because no `venation link run` serves this directory. Data that only its peers have is given up"),
+                    null);
         }
         control.reloadState();
     }

@@ -1,8 +1,10 @@
 package io.venation.link.internal.site;
 
+import io.venation.frame.PrintableText;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.link.internal.Environment;
+import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.sink.Sink;
 import io.venation.link.internal.source.Source;
 import io.venation.link.internal.wire.Channel;
@@ -12,12 +14,15 @@ import io.venation.link.internal.wire.ReportExchange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -38,6 +43,9 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
         default boolean isRequired(final Path directory) {
             return true;
         }
+
+        /** Adds a stream that the arbiter knows, if this site can get more streams. */
+        default void add(final String name) throws IOException {}
     }
 
     /** A site to which this one connects. The name is for the user. */
@@ -48,7 +56,7 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
      *
      * @param name          identifies it to peers without keys.
      * @param segmentFrames of the streams that it creates.
-     *
+     * @param arbitration   null without automatic failover.
      */
     public record Options(
             String name,
@@ -58,12 +66,14 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
             boolean restarts,
             Retention retention,
             int segmentFrames,
+            Arbitration.Settings arbitration,
             Consumer<String> log) {
         boolean allows(final Order order) {
             return switch (order) {
                 case CREATE -> creates;
                 case REWIND -> rewinds;
                 case RESTART -> restarts;
+                case DELETE -> false;
             };
         }
     }
@@ -79,12 +89,18 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     final Environment env;
     final Options options;
     final Source source;
+    /** Null without an arbiter. */
+    final Arbitration arbitration;
+
     final List<Link> links = new ArrayList<>();
 
     /** The connections that have reported, in both directions. */
     final Set<ReportExchange> exchanges = new LinkedHashSet<>();
 
     private final Map<String, SiteStream> streams = new LinkedHashMap<>();
+    /** The recorded streams that this site has tried to add, and does not have. */
+    private final Set<String> adopted = new HashSet<>();
+
     private volatile List<String> names = List.of();
     private long version;
     private long decidedNs;
@@ -102,6 +118,7 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
         this.env = env;
         this.options = options;
         source = new Source(env, this, options.log());
+        arbitration = options.arbitration() == null ? null : new Arbitration(this, options.arbitration());
         try {
             for (final Peer peer : peers) {
                 links.add(new Link(peer.name(), new Sink(env, peer.dialer(), this, options.log())));
@@ -169,6 +186,7 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
                 }
             }
         }
+        work += arbitration == null ? 0 : arbitration.doWork(nowNs);
         final long before = version;
         if (hasNews || nowNs - decidedNs >= DECISION_NS) {
             hasNews = false;
@@ -178,6 +196,37 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
             }
         }
         return version == before ? work : work + 1;
+    }
+
+    Collection<SiteStream> streams() {
+        return streams.values();
+    }
+
+    /** Adds the streams that other sites have, and this one lacks. */
+    void adopt(final Set<String> recorded) {
+        for (final String name : recorded) {
+            if (streams.containsKey(name)) {
+                adopted.remove(name);
+            } else if (adopted.add(name)) {
+                try {
+                    if (JournalSearch.isStreamName(name)) {
+                        options.directories().add(name);
+                    }
+                    list(env.clock().nanoTime());
+                } catch (final IOException | IllegalArgumentException e) {
+                    options.log().accept(PrintableText.of(name + ": " + e.getMessage()));
+                }
+                if (!streams.containsKey(name)) {
+                    options.log()
+                            .accept("this site cannot take over until it has the stream " + PrintableText.of(name));
+                }
+            }
+        }
+    }
+
+    /** Leaves the in-sync sets of a running original. Call it before the close, and wait a short time for the result. */
+    public CompletableFuture<?> leave() {
+        return arbitration == null ? CompletableFuture.completedFuture(null) : arbitration.leave();
     }
 
     /** Returns the event for a peer that is this site. All sites can then have the same list of peers. */

@@ -8,6 +8,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.Members;
 import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
 import io.venation.link.internal.FileErrors;
@@ -65,6 +66,12 @@ final class SiteStream implements AutoCloseable {
     private StoreLock lock;
     private List<Object> lockKeys;
 
+    /** Null without an arbiter or a journal. */
+    private Seat seat;
+
+    /** When this site has last had a journal, or has begun to run the stream. */
+    private long openNs;
+
     private Report report;
     private Question question = Question.NONE;
     private SiteState decided;
@@ -82,6 +89,16 @@ final class SiteStream implements AutoCloseable {
         this.directory = directory;
         report = Report.of(site.options.name(), Report.Kind.UNKNOWN);
         wake();
+        openNs = dueNs;
+    }
+
+    Seat seat() {
+        return served == null || served.loss() != null ? null : seat;
+    }
+
+    /** Returns for how long this site has known no working original. */
+    long unservedNs(final long nowNs) {
+        return seat() == null ? nowNs - openNs : seat.unservedNs(nowNs);
     }
 
     Report report() {
@@ -133,7 +150,7 @@ final class SiteStream implements AutoCloseable {
                 takeRole(nowNs);
             } else if (!claim()) {
                 following.stop();
-            } else if (following.link() == null && allows(Order.CREATE) && mayCreate()) {
+            } else if (following.link() == null && isCreationWanted() && mayCreate()) {
                 FrameJournal.create(
                                 directory,
                                 Originals.newHeader(site.options.segmentFrames()),
@@ -143,13 +160,14 @@ final class SiteStream implements AutoCloseable {
                         .close();
                 log("created the stream, because no peer has it");
                 open();
+                checkIdentity(nowNs);
             } else {
                 following.decide(null, nowNs);
             }
             if (served == null) {
                 publish(allows(Order.CREATE) ? Report.Kind.CREATING : Report.Kind.NOTHING, null, true, "");
             } else {
-                describe("");
+                describe(site.arbitration == null ? "" : site.arbitration.fault());
             }
         } catch (final IOException | UncheckedIOException e) {
             final IOException cause =
@@ -170,13 +188,32 @@ final class SiteStream implements AutoCloseable {
                 orders.remove(order);
             } else if (orders.add(order)) {
                 logged.clear();
-                following.retry();
             }
         }
     }
 
     boolean allows(final Order order) {
-        return site.options.allows(order) || orders.contains(order);
+        return site.options.allows(order)
+                || orders.contains(order)
+                || (seat() != null
+                        && (order == Order.REWIND ? seat.mustYield() : order == Order.RESTART && seat.mayRestart()));
+    }
+
+    /** With an arbiter, only the owner creates streams. It also does that for a peer that wants to. */
+    private boolean isCreationWanted() {
+        if (site.arbitration == null) {
+            return allows(Order.CREATE);
+        }
+        return site.arbitration.mayCreate(name)
+                && (allows(Order.CREATE)
+                        || site.links.stream().map(this::reportOf).anyMatch(this::yieldsCreation));
+    }
+
+    private boolean yieldsCreation(final Report answer) {
+        return answer != null
+                && answer.kind() == Report.Kind.CREATING
+                && site.arbitration != null
+                && site.arbitration.ownsStreams();
     }
 
     private boolean isChanged(final SiteState state) {
@@ -195,6 +232,11 @@ final class SiteStream implements AutoCloseable {
             decided = served.control.state();
             log(role(decided));
             identityNs = site.env.clock().nanoTime();
+            seat = site.arbitration == null ? null : new Seat(this, site.arbitration.settings, identityNs);
+        }
+        if (served != null && (served.control.state().members == null) != (seat == null)) {
+            served.control.update(state -> state.members = seat == null ? null : Members.NONE);
+            log(seat == null ? "the stream no longer has an arbiter" : "the stream has an arbiter");
         }
         return served != null;
     }
@@ -209,7 +251,7 @@ final class SiteStream implements AutoCloseable {
     private boolean mayCreate() {
         for (final Site.Link link : site.links) {
             final Report answer = reportOf(link);
-            if (answer == null || answer.kind() != Report.Kind.NOTHING) {
+            if (answer == null || (answer.kind() != Report.Kind.NOTHING && !yieldsCreation(answer))) {
                 if (answer == null || answer.kind() != Report.Kind.JOURNAL) {
                     logOnce("--create waits, because " + link.name()
                             + (answer == null
@@ -430,7 +472,11 @@ final class SiteStream implements AutoCloseable {
     @Override
     public void close() {
         following.stop();
+        if (site.arbitration != null) {
+            site.arbitration.onClosed(this);
+        }
         if (served != null) {
+            openNs = site.env.clock().nanoTime();
             site.source.remove(served);
             served = null;
         }

@@ -38,6 +38,7 @@ final class SourceChoice {
         final Comparator<Site.Link> rank = Comparator.<Site.Link, Boolean>comparing(link -> state != null
                         || mayPromote(link)
                         || journalOf(link).lineage().last().number() == 0)
+                .thenComparing(link -> isRecorded(journalOf(link).lineage()))
                 .thenComparing(this::beatsOwnOriginal)
                 .thenComparingLong(link -> journalOf(link).lineage().last().number())
                 .thenComparing(link -> journalOf(link).isOriginal())
@@ -76,6 +77,11 @@ final class SourceChoice {
                         .anyMatch(peer -> peer != null
                                 && peer.isOriginal()
                                 && state.lineage.relationOf(peer.lineage()) == Lineage.Relation.SAME);
+    }
+
+    /** Returns whether the arbiter names an epoch of a lineage that this site lacks. */
+    private boolean isRecorded(final Lineage lineage) {
+        return stream.seat() != null && stream.seat().yieldsTo(lineage);
     }
 
     private Report.Journal journalOf(final Site.Link link) {
@@ -160,8 +166,12 @@ final class SourceChoice {
 
     /** Returns whether the journal may enter the epoch of a peer. */
     boolean admits(final Site.Link link, final Lineage lineage, final SiteFacts site, final boolean isOriginal) {
-        if (state.hasAbandoned(lineage.last().id())) {
+        if (state.hasAbandoned(lineage.last().id())
+                || (stream.seat() != null && stream.seat().wouldLeave(lineage))) {
             return false;
+        }
+        if (isRecorded(lineage)) {
+            return peerOf(link).vouchesForEpoch(site);
         }
         return switch (state.lineage.relationOf(lineage)) {
             case SAME ->
@@ -178,7 +188,8 @@ final class SourceChoice {
 
     /** In a conflict, {@code --rewind} names the loser. An original yields only if its rival does not, and a copy only if its original does. */
     private boolean yieldsTo(final Site.Link link) {
-        if (!stream.allows(Order.REWIND)) {
+        if (!stream.allows(Order.REWIND)
+                || (stream.seat() != null && stream.seat().mustYield())) {
             return false;
         }
         final UUID own =

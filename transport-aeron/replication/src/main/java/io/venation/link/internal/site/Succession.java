@@ -6,6 +6,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
+import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.sink.DiskFault;
 import io.venation.store.StoreException;
 import java.io.IOException;
@@ -129,7 +130,7 @@ final class Succession {
                     + PrintableText.of(stream.name) + " here";
             try (FrameJournal journal = stream.openJournal()) {
                 if (journal.next() == grant.sequence()) {
-                    Promotion.lead(journal, grant, "", canFollow ? List.of() : List.of(warning));
+                    Promotion.lead(journal, grant, "", canFollow ? List.of() : List.of(warning), null);
                 }
             }
             phase = State.IDLE;
@@ -208,7 +209,10 @@ final class Succession {
         final String name = original.name();
         final String fault = original.report().inquiry().fault();
         if (!fault.isEmpty() && stalledNs >= FAULT_NS) {
-            return new Obstacle("the original at " + name + " cannot use its disk: " + fault, null);
+            return new Obstacle(
+                    "the original at " + name + (fault.startsWith(Arbitration.FAULT) ? " " : " cannot use its disk: ")
+                            + fault,
+                    null);
         }
         final boolean hasAnswered = stream.hasAnswered(original.via());
         if (phase == State.ASKING && pending.id().equals(original.report().refused())) {
@@ -282,8 +286,13 @@ final class Succession {
         }
         try (FrameJournal journal = stream.openJournal()) {
             final String missing = canvass.missing();
+            final Row row = stream.seat() == null ? null : stream.seat().row();
             Promotion.lead(
-                    journal, journal.nextEpoch(UUID.randomUUID(), Epoch.Cause.TAKE_OVER), missing, canvass.warnings());
+                    journal,
+                    journal.nextEpoch(UUID.randomUUID(), Epoch.Cause.TAKE_OVER),
+                    missing,
+                    canvass.warnings(),
+                    row == null ? null : row.epochId());
             stream.log("took the stream over by force, because " + obstacle.reason()
                     + (missing.isEmpty() ? "" : ". Given up: " + missing));
             return null;

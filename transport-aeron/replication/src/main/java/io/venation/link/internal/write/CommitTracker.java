@@ -48,7 +48,6 @@ public final class CommitTracker {
 
     private volatile long written;
     private volatile long writtenTicket;
-    private volatile boolean followsAlone;
     private volatile boolean isClosed;
 
     // of the thread that commits
@@ -85,24 +84,25 @@ public final class CommitTracker {
         return switch (acknowledgement) {
             case Acknowledgement.Written _ -> control.written();
             case Acknowledgement.Durable _ -> control.durable();
-            case Acknowledgement.Replicated(int sites) -> Math.max(control.replicated(sites, epochId), waived());
+            case Acknowledgement.Replicated _ -> replicated();
         };
     }
 
-    /** Lets durable messages count as replicated while the operator lets this original continue {@linkplain Watermark#isAlone alone}. */
-    public void followAlone() {
-        followsAlone = true;
+    private long replicated() {
+        final long end = control.durable(); // first, because a later state can await more sites, or have other frames
+        final SiteState state = control.state();
+        final long confirmed =
+                Watermark.confirmed(control, state, Originals.siteCount(acknowledgement, state), epochId);
+        final long reached = Math.max(confirmed, waived(state));
+        return reached == Watermark.ALL || reached > confirmed ? Math.min(end, reached) : reached;
     }
 
-    /** Returns the end of the frames that need no other site. */
-    private long waived() {
-        if (!followsAlone) {
-            return 0;
-        }
-        final long end = control.durable(); // first, because another epoch can have other frames
-        final SiteState state = control.state();
-        return isInOwnEpoch(state) && (state.watermark != Watermark.ALL || Watermark.isAlone(state))
-                ? Math.min(end, state.watermark)
+    /** Returns the end of the frames that need no other site, because the operator has let this original continue {@linkplain Watermark#isAlone alone}. */
+    private long waived(final SiteState state) {
+        return acknowledgement.equals(Acknowledgement.IN_SYNC)
+                        && isInOwnEpoch(state)
+                        && (state.watermark != Watermark.ALL || Watermark.isAlone(state))
+                ? state.watermark
                 : 0;
     }
 
@@ -207,12 +207,17 @@ public final class CommitTracker {
         final boolean wasClosed = isClosed; // first, because the last commit precedes it
         final boolean isDurable = end <= durable.count;
         if (isDurable
-                && (!needsWatermark || (end <= watermark && state.epoch().id().equals(epochId)))) {
+                && (!needsWatermark || (end <= watermark && state.epoch().id().equals(epochId) && isRecorded(state)))) {
             return Outcome.ACKNOWLEDGED;
         }
         return state.role().isCopy() || !isInOwnEpoch(state) || (wasClosed && !isDurable)
                 ? Outcome.UNKNOWN
                 : Outcome.PENDING;
+    }
+
+    /** The watermark starts at the first frame of an epoch, but another site can take over until the arbiter has recorded that epoch. */
+    private static boolean isRecorded(final SiteState state) {
+        return state.members == null || state.members.isComplete() || Watermark.isAlone(state);
     }
 
     /** Waits while an offer is pending, at most for a time. */
@@ -278,8 +283,10 @@ public final class CommitTracker {
                         Timers.ns(Math.clamp(ns / PAUSE_DIVISOR, SHORTEST_PAUSE_NS, LONGEST_PAUSE_NS)), timeoutNs - ns);
                 if (!countsFrames && reached > markedEnd) {
                     LockSupport.parkNanos(Math.min(pauseNs, SHORTEST_PAUSE_NS));
-                } else if (acknowledgement instanceof Acknowledgement.Replicated(int sites)) {
-                    control.awaitReplicated(sites, reached, pauseNs);
+                } else if (needsOtherSites(control.state())) {
+                    control.awaitReplicated(Originals.siteCount(acknowledgement, control.state()), reached, pauseNs);
+                } else if (!countsFrames) { // the commit wakes this thread
+                    LockSupport.parkNanos(pauseNs);
                 } else {
                     control.awaitReadable(reached, pauseNs);
                 }
@@ -291,6 +298,13 @@ public final class CommitTracker {
         } finally {
             isWatched.set(false);
         }
+    }
+
+    private boolean needsOtherSites(final SiteState state) {
+        return acknowledgement instanceof Acknowledgement.Replicated
+                && (Originals.siteCount(acknowledgement, state) > 0
+                        || !state.members.isComplete()
+                        || !state.members.awaited().isEmpty());
     }
 
     /** Returns whether the outcomes are final. */

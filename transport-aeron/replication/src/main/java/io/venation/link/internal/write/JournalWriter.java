@@ -73,7 +73,7 @@ public final class JournalWriter implements AutoCloseable {
             SessionMark.endBatches(directory, recovered.number());
             tracker = new CommitTracker(control, acknowledgement, search, recovered);
             Originals.requireSites(control, acknowledgement);
-            if (hasBatches && control.state().requiredSites != Originals.siteCount(acknowledgement)) {
+            if (hasBatches && !Originals.isRequired(control.state(), acknowledgement)) {
                 throw new StoreException(
                         directory, "cannot record its acknowledgement, because the disk is full. Free space");
             }

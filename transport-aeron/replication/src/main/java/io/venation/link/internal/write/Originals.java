@@ -6,8 +6,11 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.StreamContent;
+import io.venation.journal.internal.Members;
 import io.venation.journal.internal.Refusals;
+import io.venation.journal.internal.SiteState;
 import io.venation.link.Acknowledgement;
+import io.venation.link.internal.peer.OwnSite;
 import io.venation.receipt.Suite;
 import io.venation.store.StoreException;
 import java.io.IOException;
@@ -25,14 +28,30 @@ public final class Originals {
     public static void requireSites(final JournalControl control, final Acknowledgement acknowledgement)
             throws IOException {
         try {
-            control.requireSites(siteCount(acknowledgement));
+            control.requireSites(siteCount(acknowledgement), acknowledgement.equals(Acknowledgement.IN_SYNC));
         } catch (final UncheckedIOException e) {
             throw e.getCause();
         }
     }
 
-    /** Returns for how many other sites an acknowledgement waits. */
+    /** Returns whether a state requires what an acknowledgement does. A full disk can prevent that. */
+    public static boolean isRequired(final SiteState state, final Acknowledgement acknowledgement) {
+        return state.requiredSites == siteCount(acknowledgement)
+                && state.followsSet == acknowledgement.equals(Acknowledgement.IN_SYNC);
+    }
+
+    /** Returns for how many other sites an acknowledgement waits in a state, besides the in-sync set. */
+    public static int siteCount(final Acknowledgement acknowledgement, final SiteState state) {
+        return state.members != null && acknowledgement.equals(Acknowledgement.IN_SYNC)
+                ? 0
+                : siteCount(acknowledgement);
+    }
+
+    /** Returns for how many other sites an acknowledgement waits without an arbiter. */
     public static int siteCount(final Acknowledgement acknowledgement) {
+        if (acknowledgement.equals(Acknowledgement.IN_SYNC)) {
+            return 1;
+        }
         return acknowledgement instanceof Acknowledgement.Replicated replicated ? replicated.siteCount() : 0;
     }
 
@@ -43,6 +62,7 @@ public final class Originals {
         final FrameJournal journal = open(directory, kernels, clock);
         try {
             journal.declare(content);
+            requireOwnMembers(directory, journal.control());
             journal.control().peers().stream()
                     .filter(peer -> peer.confirmed() > journal.next()) // new frames get these sequences
                     .forEach(peer -> peer.durable(0, peer.heardMs()));
@@ -50,6 +70,17 @@ public final class Originals {
         } catch (final IOException | RuntimeException e) {
             CloseHelper.quietClose(journal);
             throw e;
+        }
+    }
+
+    /** A copied or restored directory is not the original that the arbiter names, even before a service has noticed that. */
+    private static void requireOwnMembers(final Path directory, final JournalControl control) throws IOException {
+        final Members members = control.state().members;
+        if (members != null
+                && members.size() > 0
+                && members.directory()
+                        != new OwnSite(directory, control).facts().tag()) {
+            control.update(state -> state.members = state.members == null ? null : state.members.unrecorded());
         }
     }
 

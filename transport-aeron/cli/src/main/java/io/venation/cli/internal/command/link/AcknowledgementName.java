@@ -20,8 +20,10 @@ final class AcknowledgementName implements ITypeConverter<Acknowledgement> {
         return switch (text) {
             case "written" -> new Acknowledgement.Written();
             case "durable" -> new Acknowledgement.Durable();
+            case "in-sync" -> Acknowledgement.IN_SYNC;
             default ->
-                throw new TypeConversionException("must be written, durable or replicated=K, not '" + text + "'");
+                throw new TypeConversionException(
+                        "must be written, durable, in-sync or replicated=K, not '" + text + "'");
         };
     }
 }

@@ -4,10 +4,10 @@ import io.venation.cli.CommandFailure;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.kafka.internal.KafkaEndpoint;
 import io.venation.kafka.internal.KafkaOptions;
-import io.venation.kafka.internal.PemFiles;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
 import io.venation.link.LinkSite;
+import io.venation.security.internal.PemFiles;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -78,7 +78,7 @@ final class KafkaOption {
             paramLabel = "LEVEL",
             converter = AcknowledgementName.class,
             description =
-                    "What Kafka's acks=all means: durable, or replicated=K (default: replicated=1 with --peer, otherwise durable).")
+                    "What Kafka's acks=all means: durable, in-sync or replicated=K (default: in-sync with --peer, otherwise durable).")
     private Acknowledgement acknowledgement;
 
     @Option(
@@ -110,7 +110,7 @@ final class KafkaOption {
         require(key == null || certificate != null, "--kafka-key: needs --kafka-cert");
         require(
                 !(acknowledgement instanceof Acknowledgement.Written),
-                "--acknowledge=written: must be durable or replicated=K with " + NAME);
+                "--acknowledge=written: must be durable, in-sync or replicated=K with " + NAME);
         final HostPort named = advertised == null && host.isAnyLocalAddress()
                 ? new HostPort(LinkSinkCommand.hostName(), address.port(), null)
                 : Objects.requireNonNullElse(advertised, address);
@@ -124,8 +124,7 @@ final class KafkaOption {
                 directories,
                 new KafkaOptions.Writing(
                         Objects.requireNonNullElse(
-                                acknowledgement,
-                                hasPeers ? new Acknowledgement.Replicated(1) : new Acknowledgement.Durable()),
+                                acknowledgement, hasPeers ? Acknowledgement.IN_SYNC : new Acknowledgement.Durable()),
                         compression,
                         converts),
                 log);

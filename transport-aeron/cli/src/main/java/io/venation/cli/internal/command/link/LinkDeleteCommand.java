@@ -9,6 +9,7 @@ import io.venation.cli.internal.process.Terminal;
 import io.venation.frame.PrintableText;
 import io.venation.link.LinkSource;
 import io.venation.link.internal.site.Deletion;
+import io.venation.link.internal.site.OrderWait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -42,13 +43,22 @@ public final class LinkDeleteCommand extends StorageCommand {
             throw new CommandFailure("nothing was deleted. To delete the stream without a question: add --yes");
         }
         Signals.defer();
-        deletion.begin();
-        while (!deletion.tryFinish()) {
-            if (!Signals.pause(POLL_NS)) {
-                throw new CommandFailure(directory + ": interrupted. To free the space, run the command again");
+        try (OrderWait order = deletion.newOrder()) {
+            while (order != null && order.poll() == null) {
+                pause();
             }
+            deletion.begin();
+        }
+        while (!deletion.tryFinish()) {
+            pause();
         }
         console().line(json() ? Json.of(Map.of("deleted", name)) : "deleted " + name + " at this site");
         return VenationMain.EXIT_OK;
+    }
+
+    private void pause() {
+        if (!Signals.pause(POLL_NS)) {
+            throw new CommandFailure(directory + ": interrupted. To finish the deletion, run the command again");
+        }
     }
 }

@@ -32,11 +32,7 @@ public final class LinkForgetCommand extends StorageCommand {
 
     @Override
     protected int run() throws IOException {
-        final List<Path> journals = JournalSearch.isJournal(directory)
-                ? List.of(directory)
-                : JournalSearch.allIn(directory).stream()
-                        .filter(JournalSearch::isJournal)
-                        .toList();
+        final List<Path> journals = JournalSearch.journalsAt(directory);
         for (final Path journal : journals) { // first, so that a refusal changes no stream
             try (JournalControl control = JournalControl.open(journal)) {
                 Retirement.requireAbsent(journal, control, site);

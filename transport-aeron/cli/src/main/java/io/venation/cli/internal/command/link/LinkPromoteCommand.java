@@ -6,13 +6,18 @@ import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.Signals;
 import io.venation.journal.internal.Epoch;
+import io.venation.link.LinkSource;
 import io.venation.link.StreamStatus;
+import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.site.Promotion;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,13 +33,16 @@ import picocli.CommandLine.Parameters;
 public final class LinkPromoteCommand extends StorageCommand {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    private static final int STREAMS_PER_POLL = 10;
+
     /** A running service answers sooner, unless it still receives frames. */
     private static final long NOTE_NS = TimeUnit.SECONDS.toNanos(20);
 
     @Parameters(
             index = "0",
             paramLabel = "DIR",
-            description = "Directory of the journal, on which `venation link run` runs.")
+            description =
+                    "Directory of the journal, on which `venation link run` runs. Or the parent of several, to move them all.")
     private Path directory;
 
     @Option(
@@ -57,32 +65,58 @@ public final class LinkPromoteCommand extends StorageCommand {
                     spec().commandLine(), "--alone: gives up the copy of new records, so it needs --force");
         }
         Signals.defer();
-        try (Promotion promotion = new Promotion(directory, isForced, kernels(), SystemEpochClock.INSTANCE)) {
-            long noteNs = System.nanoTime();
-            Promotion.Result result = promotion.poll();
-            for (; result == null; result = promotion.poll()) {
-                if (System.nanoTime() - noteNs >= NOTE_NS) {
-                    noteNs = System.nanoTime();
-                    console()
-                            .error("waiting for `venation link run` at this site. Unless it is catching up, check that"
-                                    + " process and its disk: venation link status " + directory);
-                }
-                if (!Signals.pause(POLL_NS)) {
-                    throw new CommandFailure(
-                            directory + ": interrupted. The original can have handed over, so run the command again");
-                }
+        final List<Path> journals = JournalSearch.journalsAt(directory);
+        final Map<Path, Promotion> promotions = new LinkedHashMap<>();
+        try {
+            for (final Path journal : journals) {
+                promotions.put(journal, new Promotion(journal, isForced, kernels(), SystemEpochClock.INSTANCE));
             }
+            final Map<Path, Promotion.Result> results = await(promotions);
             if (isAlone) {
-                promotion.continueAlone();
+                for (final Promotion promotion : promotions.values()) {
+                    promotion.continueAlone();
+                }
                 console().error("warning: " + StreamStatus.ALONE_WARNING);
             }
-            print(awaitFollower(promotion, result));
+            final long startNs = System.nanoTime();
+            promotions.forEach(
+                    (journal, promotion) -> print(journal, awaitFollower(promotion, results.get(journal), startNs)));
+        } finally {
+            CloseHelper.quietCloseAll(promotions.values());
         }
         return VenationMain.EXIT_OK;
     }
 
-    private static Promotion.Result awaitFollower(final Promotion promotion, final Promotion.Result result) {
-        final long startNs = System.nanoTime();
+    /** The promotions run side by side, so that the streams are at different sites only for a short time. */
+    private Map<Path, Promotion.Result> await(final Map<Path, Promotion> promotions) throws IOException {
+        final Map<Path, Promotion.Result> results = new HashMap<>();
+        for (long noteNs = System.nanoTime(); ; ) {
+            for (final Map.Entry<Path, Promotion> each : promotions.entrySet()) {
+                final Promotion.Result result = results.containsKey(each.getKey())
+                        ? null
+                        : each.getValue().poll();
+                if (result != null) {
+                    results.put(each.getKey(), result);
+                }
+            }
+            if (results.size() == promotions.size()) {
+                return results;
+            }
+            if (System.nanoTime() - noteNs >= NOTE_NS) {
+                noteNs = System.nanoTime();
+                console()
+                        .error("waiting for `venation link run` at this site. Unless it is catching up, check that"
+                                + " process and its disk: venation link status " + directory);
+            }
+            if (!Signals.pause(POLL_NS * Math.ceilDiv(promotions.size(), STREAMS_PER_POLL))) {
+                throw new CommandFailure(
+                        directory + ": interrupted. The original can have handed over, so run the command again");
+            }
+        }
+    }
+
+    private static Promotion.Result awaitFollower(
+            final Promotion promotion, final Promotion.Result result, final long startNs) {
         Promotion.Result checked;
         do {
             checked = promotion.pollFollower(result, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
@@ -90,17 +124,20 @@ public final class LinkPromoteCommand extends StorageCommand {
         return checked == null ? result : checked;
     }
 
-    private void print(final Promotion.Result result) {
+    private void print(final Path journal, final Promotion.Result result) {
+        final String name = LinkSource.streamName(journal);
+        final String prefix = journal.equals(directory) ? "" : name + ": ";
         final boolean wasForced = result.isChanged() && result.epoch().cause() == Epoch.Cause.TAKE_OVER;
         if (wasForced) {
             console()
-                    .error("warning: "
+                    .error("warning: " + prefix
                             + (result.missing().isEmpty()
                                     ? "the former original can have data that it had not replicated"
                                     : result.missing() + ". They are given up"));
         }
-        result.warnings().forEach(warning -> console().error("warning: " + warning));
+        result.warnings().forEach(warning -> console().error("warning: " + prefix + warning));
         final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("stream", name);
         fields.put("epoch", result.epoch().number());
         fields.put("epoch_id", result.epoch().id().toString());
         fields.put("changed", result.isChanged());
@@ -112,7 +149,7 @@ public final class LinkPromoteCommand extends StorageCommand {
                 .line(
                         json()
                                 ? Json.of(fields)
-                                : "this site " + (result.isChanged() ? "is now" : "is already")
+                                : prefix + "this site " + (result.isChanged() ? "is now" : "is already")
                                         + " the original, in epoch "
                                         + result.epoch().text());
     }

@@ -16,6 +16,7 @@ import io.venation.cli.internal.process.ServeRunner;
 import io.venation.cli.internal.process.Signals;
 import io.venation.kafka.internal.KafkaEndpoint;
 import io.venation.kafka.internal.KafkaOptions;
+import io.venation.link.Failover;
 import io.venation.link.LinkSink;
 import io.venation.link.LinkSite;
 import io.venation.link.LinkSource;
@@ -23,8 +24,11 @@ import io.venation.security.KeyDirectory;
 import io.venation.session.NodeConnections;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
+import io.venation.tuning.internal.Units;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -103,6 +107,29 @@ public final class LinkRunCommand extends StorageCommand {
                     "Name of this site at peers without keys (default: the address of --listen, with the host name for 0.0.0.0).")
     private String name;
 
+    @Option(
+            names = "--arbiter",
+            paramLabel = "URL",
+            description =
+                    "Fail over automatically, with all streams. The URL names a member of etcd at a third place and a key, such as https://10.0.0.3:2379/shop. Give all sites the same one.")
+    private URI arbiter;
+
+    @Option(
+            names = "--min-in-sync",
+            paramLabel = "N",
+            description =
+                    "With --arbiter: acknowledge nothing as in-sync while fewer sites are, this one included (default 1).")
+    private Integer minInSync;
+
+    @Option(
+            names = "--failover-after",
+            paramLabel = "TIME",
+            description = "With --arbiter: the silence after which a site counts as lost (default 3s).")
+    private String silence;
+
+    @Mixin
+    private ArbiterLogin login;
+
     @Mixin
     private LineOption line;
 
@@ -124,6 +151,27 @@ public final class LinkRunCommand extends StorageCommand {
 
     @Mixin
     private KafkaOption kafka;
+
+    private Failover failover() throws IOException {
+        if (arbiter == null) {
+            if (minInSync != null || silence != null || login.isGiven()) {
+                throw new ParameterException(
+                        spec().commandLine(),
+                        "--min-in-sync, --failover-after and the options --arbiter-* need --arbiter URL");
+            }
+            return null;
+        }
+        final int minimum = Objects.requireNonNullElse(minInSync, 1);
+        if (peers.isEmpty() || minimum > peers.size() + 1) {
+            throw new ParameterException(
+                    spec().commandLine(),
+                    "--arbiter: needs a --peer for each other site, and enough of them for --min-in-sync");
+        }
+        final Duration time = Units.duration(Objects.requireNonNullElse(silence, "3s"))
+                .orElseThrow(() -> new ParameterException(
+                        spec().commandLine(), "--failover-after=" + silence + ": must be a time like 3s"));
+        return login.failover(arbiter, minimum, time);
+    }
 
     private PageServer openPage(final SiteDirectories streams, final CounterMetrics counters) throws IOException {
         if (parent == null) {
@@ -148,6 +196,7 @@ public final class LinkRunCommand extends StorageCommand {
         if (directories.isEmpty() && parent == null) {
             throw new ParameterException(spec().commandLine(), "give the directory of a stream, or --all-in PARENT");
         }
+        final Failover failover = failover();
         final SequencedMap<String, LinkSink.Source> sources = new LinkedHashMap<>();
         KeyDirectory keys = network.keys(listen, "read and change the streams");
         for (final String peer : peers) {
@@ -175,7 +224,8 @@ public final class LinkRunCommand extends StorageCommand {
                         SessionContext.of(driver.aeron(), kernels(), nodes).counted(),
                         new LinkSite.Network(
                                 ownName, endpoint, sources, mtu.bytes(), driver::lineStatus, console()::error),
-                        new LinkSite.Options(streams, creates, rewinds, restarts, keep.retention()));
+                        new LinkSite.Options(streams, creates, rewinds, restarts, keep.retention()),
+                        failover);
                 KafkaEndpoint _ = kafka.open(kafkaOptions)) {
             return ServeRunner.run(
                     page.watch(site),

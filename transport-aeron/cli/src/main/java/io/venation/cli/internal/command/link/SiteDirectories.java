@@ -1,7 +1,9 @@
 package io.venation.cli.internal.command.link;
 
+import io.venation.internal.PrivateFiles;
 import io.venation.link.LinkSite;
 import io.venation.link.internal.JournalSearch;
+import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,5 +27,12 @@ record SiteDirectories(List<Path> named, Path parent) implements LinkSite.Direct
     @Override
     public boolean isRequired(final Path directory) {
         return named.contains(directory);
+    }
+
+    @Override
+    public void add(final String name) throws IOException {
+        if (parent != null) {
+            PrivateFiles.claim(parent.resolve(name), StoreFiles.PLAIN::forceDirectory);
+        }
     }
 }

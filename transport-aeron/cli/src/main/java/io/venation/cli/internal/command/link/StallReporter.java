@@ -2,10 +2,13 @@ package io.venation.cli.internal.command.link;
 
 import io.venation.internal.WakingThread;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.Acknowledgement;
 import io.venation.link.SiteStatus;
 import io.venation.link.StreamStatus;
 import io.venation.link.internal.site.SiteLocks;
+import io.venation.link.internal.write.Originals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -23,7 +26,7 @@ final class StallReporter implements AutoCloseable {
     private static final int PATIENT_CHECKS = 3;
 
     private final Path directory;
-    private final int siteCount;
+    private final Acknowledgement acknowledgement;
     private final Consumer<String> output;
     private final WakingThread thread = new WakingThread("venation-link-stalls", this::run);
     /** The reasons that were reported since the last acknowledgement. */
@@ -32,19 +35,19 @@ final class StallReporter implements AutoCloseable {
     private long checkedPosition = -1;
     private int waitingChecks;
 
-    StallReporter(final Path directory, final int siteCount, final Consumer<String> output) {
+    StallReporter(final Path directory, final Acknowledgement acknowledgement, final Consumer<String> output) {
         this.directory = directory;
-        this.siteCount = siteCount;
+        this.acknowledgement = acknowledgement;
         this.output = output;
     }
 
     /** Starts to report. Returns null if the acknowledgement needs no other site. */
     static StallReporter start(
             final Path directory, final Acknowledgement acknowledgement, final Consumer<String> output) {
-        if (!(acknowledgement instanceof final Acknowledgement.Replicated sites)) {
+        if (!(acknowledgement instanceof Acknowledgement.Replicated)) {
             return null;
         }
-        final StallReporter reporter = new StallReporter(directory, sites.siteCount(), output);
+        final StallReporter reporter = new StallReporter(directory, acknowledgement, output);
         reporter.thread.start();
         return reporter;
     }
@@ -68,7 +71,10 @@ final class StallReporter implements AutoCloseable {
 
     /** Reports each reason once, unless enough sites acknowledge the frames. */
     void check(final JournalControl control) throws IOException {
-        final long position = control.replicated(siteCount);
+        final SiteState state = control.state();
+        final int siteCount = Originals.siteCount(acknowledgement, state);
+        final long position =
+                Watermark.confirmed(control, state, siteCount, state.epoch().id());
         if (position != checkedPosition
                 || position >= control.durable()
                 || !control.state().isWritable()) {
@@ -82,7 +88,11 @@ final class StallReporter implements AutoCloseable {
         }
         final List<StreamStatus.Peer> sites =
                 StreamStatus.of(directory, control, System.currentTimeMillis()).sites();
-        if (sites.stream().allMatch(site -> site.connection().state() == SiteStatus.State.UNREACHABLE)) {
+        if (state.members != null && !state.members.isComplete()) {
+            report(
+                    "waiting, because the arbiter does not name this original, or its in-sync set is too small. See: venation link status "
+                            + directory);
+        } else if (sites.stream().allMatch(site -> site.connection().state() == SiteStatus.State.UNREACHABLE)) {
             report("waiting, because no site is connected. "
                     + (SiteLocks.isHeld(directory, SiteLocks.RUN)
                             ? "Check the other sites and the network"

@@ -11,6 +11,7 @@ import io.venation.cli.internal.text.StatusJson;
 import io.venation.cli.internal.text.TopScreen;
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
+import io.venation.link.Acknowledgement;
 import io.venation.link.internal.wire.Dialect;
 import io.venation.metrics.Metric;
 import java.io.IOException;
@@ -115,7 +116,7 @@ final class StalledLinkCommandTest {
 
     private List<String> reports(final int siteCount) throws IOException {
         final List<String> lines = new ArrayList<>();
-        final StallReporter reporter = new StallReporter(folder, siteCount, lines::add);
+        final StallReporter reporter = new StallReporter(folder, new Acknowledgement.Replicated(siteCount), lines::add);
         for (int i = 0; i < 5; i++) {
             reporter.check(control);
         }

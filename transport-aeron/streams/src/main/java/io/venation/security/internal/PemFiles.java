@@ -1,4 +1,4 @@
-package io.venation.kafka.internal;
+package io.venation.security.internal;
 
 import io.venation.tuning.internal.TypedText;
 import java.io.ByteArrayInputStream;
@@ -20,10 +20,13 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
 
-/** Reads the certificate and the key of a TLS server. */
+/** Reads the certificates and keys for TLS with other programs. */
 public final class PemFiles {
     private static final Pattern KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]*)-----END PRIVATE KEY-----");
     private static final int LENGTH_LIMIT = 1 << 20;
@@ -37,6 +40,41 @@ public final class PemFiles {
      * @param keyFile   its key in PKCS #8, without a password.
      */
     public static SSLContext serverContext(final Path chainFile, final Path keyFile) throws IOException {
+        return context(chainFile, keyFile, null);
+    }
+
+    /**
+     * Returns the context of either end.
+     *
+     * @param chainFile   as above, or null for a client without a certificate.
+     * @param issuersFile the certificates that it trusts, or null for those of the JDK.
+     */
+    public static SSLContext context(final Path chainFile, final Path keyFile, final Path issuersFile)
+            throws IOException {
+        try {
+            final SSLContext context = SSLContext.getInstance("TLS");
+            context.init(
+                    chainFile == null ? null : keyManagers(chainFile, keyFile),
+                    issuersFile == null ? null : trustManagers(issuersFile),
+                    null);
+            return context;
+        } catch (final GeneralSecurityException e) {
+            throw new IOException("TLS: " + e.getMessage(), e);
+        }
+    }
+
+    private static TrustManager[] trustManagers(final Path file) throws IOException, GeneralSecurityException {
+        final KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        for (final Certificate issuer : chain(file)) {
+            store.setCertificateEntry("issuer-" + store.size(), issuer);
+        }
+        final TrustManagerFactory managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        managers.init(store);
+        return managers.getTrustManagers();
+    }
+
+    private static KeyManager[] keyManagers(final Path chainFile, final Path keyFile) throws IOException {
         final Certificate[] chain = chain(chainFile);
         final Matcher text = KEY.matcher(read(keyFile));
         if (!text.find()) {
@@ -54,9 +92,7 @@ public final class PemFiles {
             store.setKeyEntry("server", key, new char[0], chain);
             final KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             managers.init(store, new char[0]);
-            final SSLContext context = SSLContext.getInstance("TLS");
-            context.init(managers.getKeyManagers(), null, null);
-            return context;
+            return managers.getKeyManagers();
         } catch (final GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(
                     keyFile + ": is not the key of the first certificate in " + chainFile

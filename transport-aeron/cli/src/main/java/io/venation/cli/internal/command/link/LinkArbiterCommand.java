@@ -1,0 +1,96 @@
+package io.venation.cli.internal.command.link;
+
+import io.venation.cli.CommandFailure;
+import io.venation.cli.Json;
+import io.venation.cli.VenationMain;
+import io.venation.cli.internal.option.StorageCommand;
+import io.venation.frame.PrintableText;
+import io.venation.link.internal.arbiter.Arbiter;
+import io.venation.link.internal.arbiter.ArbiterRecord;
+import io.venation.link.internal.arbiter.EtcdArbiter;
+import io.venation.link.internal.arbiter.RecordClient;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** Implements {@code venation link arbiter}, which shows the record of a link, and pauses its automatic failover. */
+@Command(
+        name = "arbiter",
+        description = "Show what the arbiter records. Pause automatic failover for maintenance, or resume it.",
+        footer = {"", "Example:", "  venation link arbiter https://10.0.0.3:2379/shop --arbiter-ca ca.pem --pause"})
+public final class LinkArbiterCommand extends StorageCommand {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    @Parameters(index = "0", paramLabel = "URL", description = "The value of `link run --arbiter`.")
+    private URI url;
+
+    @Option(names = "--pause", description = "Let no site take over by itself. The original still drops silent sites.")
+    private boolean pauses;
+
+    @Option(names = "--resume", description = "End the pause.")
+    private boolean resumes;
+
+    @Mixin
+    private ArbiterLogin login;
+
+    @Override
+    protected int run() throws IOException {
+        if (pauses && resumes) {
+            throw new ParameterException(spec().commandLine(), "give either --pause or --resume");
+        }
+        try (Arbiter arbiter = new EtcdArbiter(login.failover(url, 1, TIMEOUT))) {
+            print(RecordClient.change(arbiter, this::change)
+                    .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .join());
+        } catch (final CompletionException e) {
+            throw new CommandFailure(url + ": " + RecordClient.describe(e), e);
+        }
+        return VenationMain.EXIT_OK;
+    }
+
+    private ArbiterRecord change(final ArbiterRecord record) {
+        if (record.rows().isEmpty() && pauses) { // a wrong path must not look like a pause
+            throw new IllegalStateException("it records no stream. Check the path of the URL");
+        }
+        return new ArbiterRecord(record.owner(), pauses || (record.isPaused() && !resumes), record.rows());
+    }
+
+    private void print(final ArbiterRecord record) {
+        final List<Object> streams = new ArrayList<>();
+        record.rows().forEach((name, row) -> {
+            streams.add(new TreeMap<>(Map.of(
+                    "name",
+                    name,
+                    "epoch_id",
+                    row.epochId().toString(),
+                    "in_sync_sites",
+                    row.members().size())));
+            if (!json()) {
+                console()
+                        .line(PrintableText.of(name) + ": "
+                                + (row.members().size() == 1
+                                        ? "only the original is"
+                                        : row.members().size() + " sites are")
+                                + " in sync");
+            }
+        });
+        console()
+                .line(
+                        json()
+                                ? Json.of(new TreeMap<>(Map.of("paused", record.isPaused(), "streams", streams)))
+                                : record.rows().isEmpty()
+                                        ? "the arbiter records no stream"
+                                        : "automatic failover is " + (record.isPaused() ? "paused" : "on"));
+    }
+}

@@ -1,0 +1,205 @@
+package io.venation.cli.internal.command.link;
+
+import static io.venation.cli.internal.command.link.JournalCommands.assertContains;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.venation.aeron.FreePort;
+import io.venation.cli.CommandRun;
+import io.venation.cli.Forked;
+import io.venation.journal.JournalControl;
+import io.venation.journal.internal.SiteState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs two sites with two streams and a real etcd. The simulator has the rare orders of events. */
+@Timeout(180)
+@Tag("slow")
+final class AutomaticFailoverTest {
+    private static final String SAFE = "write --lines --acknowledge in-sync";
+    private static final List<String> STREAMS = List.of("orders", "prices");
+
+    @TempDir
+    private Path folder;
+
+    private final Map<String, String> addresses = Map.of("a", FreePort.findAddress(), "b", FreePort.findAddress());
+
+    private JournalCommands at(final String path) {
+        return new JournalCommands(folder.resolve(path));
+    }
+
+    private Forked start(final String site, final Etcd etcd) throws Exception {
+        return Forked.start(
+                List.of(),
+                Map.of(),
+                ("link run --all-in " + Files.createDirectories(folder.resolve(site)) + " --listen "
+                                + addresses.get(site)
+                                + " --peer " + addresses.get(site.equals("a") ? "b" : "a") + " --page 0 --arbiter "
+                                + etcd.url()
+                                + etcd.login())
+                        .split(" "));
+    }
+
+    private boolean allStreams(final String site, final Predicate<SiteState> condition) {
+        return STREAMS.stream().allMatch(name -> {
+            try (JournalControl control =
+                    JournalControl.open(folder.resolve(site).resolve(name))) {
+                return control.state().members != null && condition.test(control.state());
+            } catch (final IOException _) {
+                return false;
+            }
+        });
+    }
+
+    private boolean leads(final String site, final int setSize) {
+        return allStreams(site, state -> state.invitesWriters() && state.members.size() == setSize);
+    }
+
+    private boolean isMember(final String site) {
+        return allStreams(site, state -> state.members.health().isMember());
+    }
+
+    private void write(final String site, final String line) {
+        STREAMS.forEach(name -> at(site + "/" + name).write(SAFE, line));
+    }
+
+    private static CommandRun arbiter(final String words) {
+        return CommandRun.of(("link arbiter " + words).split(" "));
+    }
+
+    private void createStreams(final Forked a, final Forked b) throws Exception {
+        a.waitFor(() -> a.err().contains("until interrupted") && b.err().contains("until interrupted"));
+        STREAMS.forEach(name -> at("a/" + name).out("create"));
+        a.waitFor(() -> leads("a", 2) && isMember("b"));
+    }
+
+    @Test
+    void shouldMoveAllStreamsAfterAKillAndInASwitchover() throws Exception {
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), true);
+                Forked b = start("b", etcd)) {
+            try (Forked a = start("a", etcd)) {
+                createStreams(a, b);
+                write("a", "one");
+                a.process().destroyForcibly().waitFor();
+            }
+            at("a/orders").write("write --lines", "unreplicated");
+            b.waitFor(() -> leads("b", 1));
+            write("b", "two");
+            assertContains("only this site is in sync", at("b/orders").out("status"));
+
+            try (Forked a = start("a", etcd)) {
+                a.waitFor(() -> leads("b", 2) && isMember("a"));
+                assertEquals("unreplicated\n", at("a/orders/tail-1").out("read"));
+                at("a/prices").out("promote");
+                a.waitFor(() -> leads("a", 2));
+                write("a", "three");
+                assertContains("orders: this site is now the original", at("b").out("promote"));
+                write("b", "four");
+                STREAMS.forEach(name ->
+                        assertEquals("one\ntwo\nthree\nfour\n", at("a/" + name).out("read")));
+                assertContains(
+                        "orders: 2 sites are in sync",
+                        arbiter(etcd.url() + etcd.login()).out());
+
+                at("b/prices").out("delete --yes");
+                at("a/prices").out("delete --yes");
+                a.process().destroyForcibly().waitFor();
+            }
+            at("b/orders").write(SAFE, "five");
+            assertEquals(
+                    "orders: only the original is in sync\nautomatic failover is on\n",
+                    arbiter(etcd.url() + etcd.login()).out());
+            assertFalse(Files.exists(folder.resolve("b/prices")));
+            assertEquals(1, arbiter(etcd.url()).exitCode(), "the JDK does not trust this arbiter");
+        }
+    }
+
+    @Test
+    void shouldContinueWithoutTheArbiterAndNotPromoteASiteThatHasLeft() throws Exception {
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false)) {
+            try (Forked a = start("a", etcd)) {
+                try (Forked b = start("b", etcd)) {
+                    createStreams(a, b);
+                    etcd.stop();
+                    a.waitFor(() -> at("a/orders").out("status").contains("the arbiter cannot be used"));
+                    write("a", "one");
+                    etcd.start();
+                    a.waitFor(() -> a.err().contains("the arbiter works again"));
+
+                    final long generation = generation();
+                    etcd.control("del /shop");
+                    a.waitFor(() -> generation() > generation && leads("a", 2) && isMember("b"));
+
+                    assertContains("is paused", arbiter(etcd.url() + " --pause").out());
+                    a.waitFor(() -> at("b/orders").out("status").contains("failover is paused"));
+                    assertContains("is on", arbiter(etcd.url() + " --resume").out());
+                    b.process().destroy();
+                    b.process().waitFor();
+                }
+                assertContains("orders: only the original", arbiter(etcd.url()).out());
+                write("a", "two");
+                a.process().destroyForcibly().waitFor();
+            }
+            try (Forked b = start("b", etcd)) {
+                b.waitFor(() -> b.err().contains("does not take over"));
+                assertContains("not in the in-sync set", at("b/orders").out("status"));
+                at("b").out("promote --force");
+                write("b", "three");
+                assertEquals("one\nthree\n", at("b/orders").out("read"));
+            }
+        }
+    }
+
+    private long generation() throws IOException {
+        try (JournalControl control = JournalControl.open(folder.resolve("a/orders"))) {
+            return control.state().members.generation();
+        }
+    }
+
+    @Test
+    void shouldLogInAndLeaveTheKeyOfAnotherProgramAlone() throws Exception {
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false)) {
+            etcd.control("put /shop/other text");
+            etcd.control("user add root:se:cret");
+            etcd.control("auth enable");
+            final Path file = folder.resolve("login");
+            final String login = " --arbiter-login " + file;
+            assertContains("user name", arbiter(etcd.url()).err());
+            Files.writeString(file, "root:wrong\n");
+            assertContains("authentication failed", arbiter(etcd.url() + login).err());
+            Files.writeString(file, "root:se:cret\r\n");
+            assertEquals(
+                    "the arbiter records no stream\n",
+                    arbiter(etcd.url() + login).out());
+            assertContains(
+                    "Check the path", arbiter(etcd.url() + login + " --pause").err());
+            assertContains(
+                    "has not written", arbiter(etcd.url() + "/other" + login).err());
+        }
+    }
+
+    @Test
+    void shouldRefuseUnsafeAndIncompleteSettings() {
+        final String run = "link run " + folder.resolve("a") + " --peer " + addresses.get("b");
+        Map.of(
+                        " --arbiter http://arbiter.invalid:2379/shop", "needs https",
+                        " --arbiter https://127.0.0.1:2379", "with a path",
+                        " --arbiter https://user:secret@127.0.0.1:2379/shop", "without a password",
+                        " --arbiter https://127.0.0.1:2379/shop --min-in-sync 3", "enough of them",
+                        " --arbiter https://127.0.0.1:2379/shop --failover-after 1s", "from 2 s",
+                        " --min-in-sync 2", "need --arbiter")
+                .forEach((options, problem) -> {
+                    final CommandRun refused = CommandRun.of((run + options).split(" "));
+                    assertEquals(2, refused.exitCode(), refused::toString);
+                    assertContains(problem, refused.err());
+                });
+    }
+}

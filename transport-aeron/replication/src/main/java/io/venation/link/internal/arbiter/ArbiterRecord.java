@@ -1,0 +1,123 @@
+package io.venation.link.internal.arbiter;
+
+import io.venation.journal.JournalControl;
+import io.venation.journal.internal.Fields;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.zip.CRC32C;
+
+/**
+ * The value at the arbiter. A site appears in it as the tags of its directories, one for each stream.
+ *
+ * @param owner    a directory of the site that renews the record, and to which all streams move.
+ * @param isPaused whether no site may take over by itself.
+ * @param rows     by the names of the streams.
+ */
+public record ArbiterRecord(long owner, boolean isPaused, Map<String, Row> rows) {
+    public static final ArbiterRecord EMPTY = new ArbiterRecord(0, false, Map.of());
+
+    /** "VENARBI" and the version. */
+    private static final long MAGIC = 0x56454e4152424901L;
+
+    private static final int CONTENT_OFFSET = Long.BYTES + Integer.BYTES;
+
+    /**
+     * Describes one stream.
+     *
+     * @param generation rises with each change of the epoch or the members.
+     * @param epochId    in which the original leads, or will lead as soon as it learns of this row.
+     * @param position   each member has had the frames before it.
+     * @param members    the in-sync set, which begins with the original.
+     */
+    public record Row(long generation, UUID epochId, long position, List<Long> members) {
+        public long original() {
+            return members.getFirst();
+        }
+
+        public List<Long> without(final long tag) {
+            return members.stream().filter(member -> member != tag).toList();
+        }
+    }
+
+    public ArbiterRecord {
+        rows = Collections.unmodifiableMap(new TreeMap<>(rows));
+    }
+
+    /** Returns a value that differs from all others, because it has a random token. So no late request can match it by chance. */
+    public byte[] encode(final UUID token) throws IOException {
+        final byte[] bytes = Fields.encode(out -> {
+            out.writeLong(MAGIC);
+            out.writeInt(0);
+            Fields.writeId(out, token);
+            out.writeLong(owner);
+            out.writeBoolean(isPaused);
+            out.writeShort(rows.size());
+            for (final Map.Entry<String, Row> entry : rows.entrySet()) {
+                final Row row = entry.getValue();
+                out.writeUTF(entry.getKey());
+                out.writeLong(row.generation());
+                Fields.writeId(out, row.epochId());
+                out.writeLong(row.position());
+                out.writeByte(row.members().size());
+                for (final long member : row.members()) {
+                    out.writeLong(member);
+                }
+            }
+        });
+        ByteBuffer.wrap(bytes).putInt(Long.BYTES, checksum(bytes));
+        return bytes;
+    }
+
+    /** @throws IOException if the value is damaged, or belongs to another program or a later release. */
+    public static ArbiterRecord decode(final byte[] bytes) throws IOException {
+        if (bytes.length == 0) {
+            return EMPTY;
+        }
+        final ByteBuffer head = ByteBuffer.wrap(bytes);
+        if (bytes.length < CONTENT_OFFSET || head.getLong(0) != MAGIC || head.getInt(Long.BYTES) != checksum(bytes)) {
+            throw new IOException(
+                    "its key has a value that this release has not written. Choose another path in its URL");
+        }
+        final DataInputStream in = Fields.decoder(Arrays.copyOfRange(bytes, CONTENT_OFFSET, bytes.length));
+        Fields.readId(in);
+        final long owner = in.readLong();
+        final boolean isPaused = in.readBoolean();
+        final Map<String, Row> rows = new TreeMap<>();
+        for (int count = in.readUnsignedShort(); count > 0; count--) {
+            rows.put(
+                    in.readUTF(),
+                    new Row(
+                            Fields.readCount(in, Long.MAX_VALUE / 2),
+                            Fields.readId(in),
+                            Fields.readCount(in, Fields.SEQUENCE_LIMIT),
+                            readMembers(in)));
+        }
+        return new ArbiterRecord(owner, isPaused, rows);
+    }
+
+    private static List<Long> readMembers(final DataInputStream in) throws IOException {
+        final int count = in.readUnsignedByte();
+        if (count < 1 || count > JournalControl.PEER_LIMIT + 1) {
+            throw new IOException("its record has a set of " + count + " sites");
+        }
+        final List<Long> members = new ArrayList<>();
+        while (members.size() < count) {
+            members.add(in.readLong());
+        }
+        return List.copyOf(members);
+    }
+
+    private static int checksum(final byte[] bytes) {
+        final CRC32C crc = new CRC32C();
+        crc.update(bytes, CONTENT_OFFSET, bytes.length - CONTENT_OFFSET);
+        return (int) crc.getValue();
+    }
+}

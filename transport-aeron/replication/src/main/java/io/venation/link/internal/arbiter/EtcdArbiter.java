@@ -1,0 +1,168 @@
+package io.venation.link.internal.arbiter;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.frame.PrintableText;
+import io.venation.link.Failover;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Keeps the value in one key of etcd, through its JSON gateway. Any thread. */
+public final class EtcdArbiter implements Arbiter {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final long ANSWER_LIMIT = 4 << 20;
+    private static final int OK = 200;
+    private static final int UNAUTHORIZED = 401;
+    private static final int TEXT_LIMIT = 150;
+
+    @FunctionalInterface
+    private interface Call {
+        byte[] run() throws IOException, InterruptedException;
+    }
+
+    private final Failover settings;
+    private final String key;
+    private final HttpClient client;
+    private final ExecutorService calls = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("venation-arbiter").factory());
+
+    /** Of the last login, or null. */
+    private volatile String token;
+
+    public EtcdArbiter(final Failover settings) {
+        this.settings = settings;
+        key = base64(settings.arbiter().getPath().getBytes(UTF_8));
+        final HttpClient.Builder builder = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .connectTimeout(TIMEOUT);
+        client = (settings.tls() == null ? builder : builder.sslContext(settings.tls())).build();
+    }
+
+    private static String base64(final byte[] bytes) {
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> read() {
+        return start(() -> valueOf(call("kv/range", Map.of("key", key))));
+    }
+
+    @Override
+    public CompletableFuture<byte[]> compareAndSet(final byte[] expected, final byte[] next) {
+        return start(() -> {
+            final Map<String, Object> comparison = expected.length == 0
+                    ? Map.of("key", key, "result", "EQUAL", "target", "CREATE", "create_revision", "0")
+                    : Map.of("key", key, "result", "EQUAL", "target", "VALUE", "value", base64(expected));
+            final Map<?, ?> answer = call(
+                    "kv/txn",
+                    Map.of(
+                            "compare", List.of(comparison),
+                            "success", List.of(Map.of("request_put", Map.of("key", key, "value", base64(next)))),
+                            "failure", List.of(Map.of("request_range", Map.of("key", key)))));
+            if (Boolean.TRUE.equals(answer.get("succeeded"))) { // the gateway omits false
+                return next;
+            }
+            if (first(answer.get("responses")).get("response_range") instanceof final Map<?, ?> range) {
+                return valueOf(range);
+            }
+            throw notEtcd();
+        });
+    }
+
+    private static Map<?, ?> first(final Object list) {
+        return list instanceof final List<?> all && !all.isEmpty() && all.getFirst() instanceof final Map<?, ?> first
+                ? first
+                : Map.of();
+    }
+
+    private static byte[] valueOf(final Map<?, ?> range) {
+        return Base64.getDecoder()
+                .decode(Objects.toString(first(range.get("kvs")).get("value"), ""));
+    }
+
+    private CompletableFuture<byte[]> start(final Call call) {
+        final CompletableFuture<byte[]> result = new CompletableFuture<>();
+        calls.execute(() -> {
+            try {
+                result.complete(call.run());
+            } catch (final ConnectException _) { // it has no message
+                result.completeExceptionally(new IOException("no connection"));
+            } catch (final IOException | InterruptedException | RuntimeException e) {
+                result.completeExceptionally(e);
+            }
+        });
+        return result;
+    }
+
+    /** Logs in again if etcd has forgotten the token. It has not executed the request then. */
+    private Map<?, ?> call(final String path, final Map<String, Object> body) throws IOException, InterruptedException {
+        if (settings.user() != null && token == null) {
+            logIn();
+        }
+        HttpResponse<String> response = post(path, body, token);
+        if (settings.user() != null
+                && (response.statusCode() == UNAUTHORIZED
+                        || response.body().contains("revision of auth store is old"))) {
+            logIn();
+            response = post(path, body, token);
+        }
+        return parse(response);
+    }
+
+    private void logIn() throws IOException, InterruptedException {
+        final Map<String, Object> login = Map.of("name", settings.user(), "password", settings.password());
+        token = String.valueOf(parse(post("auth/authenticate", login, null)).get("token"));
+    }
+
+    private HttpResponse<String> post(final String path, final Map<String, Object> body, final String authorization)
+            throws IOException, InterruptedException {
+        final URI address = settings.arbiter().resolve("/v3/" + path);
+        final HttpRequest.Builder request = HttpRequest.newBuilder(address)
+                .timeout(TIMEOUT)
+                .POST(HttpRequest.BodyPublishers.ofString(JSON.std.asString(body)));
+        if (authorization != null) {
+            request.header("Authorization", authorization);
+        }
+        return client.send(
+                request.build(),
+                HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofString(), ANSWER_LIMIT));
+    }
+
+    private static Map<?, ?> parse(final HttpResponse<String> response) throws IOException {
+        final String body = response.body().strip();
+        final Map<?, ?> answer = body.startsWith("{") ? JSON.std.mapFrom(body) : Map.of();
+        if (response.statusCode() != OK) {
+            final String text = Objects.toString(answer.get("message"), body);
+            throw new IOException("status " + response.statusCode() + ": "
+                    + PrintableText.of(text.substring(0, Math.min(text.length(), TEXT_LIMIT))));
+        }
+        if (!(answer.get("header") instanceof Map<?, ?>)) { // otherwise any server could report an empty record
+            throw notEtcd();
+        }
+        return answer;
+    }
+
+    private static IOException notEtcd() {
+        return new IOException("its answer is not that of etcd");
+    }
+
+    @Override
+    public void close() {
+        calls.shutdownNow();
+        client.shutdownNow();
+    }
+}

@@ -1,0 +1,111 @@
+package io.venation.link.internal.sim;
+
+import io.venation.journal.JournalControl;
+import io.venation.journal.internal.Epoch;
+import io.venation.link.internal.arbiter.ArbiterRecord.Row;
+import io.venation.link.internal.peer.OwnSite;
+import io.venation.link.internal.sim.Messages.Message;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Checks that each member of the recorded set has each message that was acknowledged as in-sync, and that none is ever lost. */
+final class SetAudit {
+    private final World world;
+    private final Map<Long, Host> owners = new HashMap<>();
+    private final List<Message> acknowledged = new ArrayList<>();
+
+    /** Of the last row, or null. */
+    private Host original;
+
+    /** The highest first frame that a recorded original has had. */
+    private long deletedEnd;
+
+    /** Whether the operator has overruled the arbiter. */
+    boolean isWaived;
+
+    SetAudit(final World world) {
+        this.world = world;
+    }
+
+    /** Returns the site that has, or has had, a directory; null if the audit has never seen it. */
+    private Host ownerOf(final long tag) {
+        if (!owners.containsKey(tag)) {
+            for (final Host host : world.machines) {
+                try (JournalControl control = JournalControl.open(host.directory())) {
+                    owners.put(new OwnSite(host.directory(), control).facts().tag(), host);
+                } catch (final IOException _) {
+                    // it has no journal
+                }
+            }
+        }
+        return owners.get(tag);
+    }
+
+    String describe(final long tag) {
+        return String.valueOf(ownerOf(tag));
+    }
+
+    /** A new writer also counts the messages of earlier ones, which have had their own levels. */
+    void onAcknowledged(final Message message) {
+        acknowledged.add(message);
+        final Row row = world.arbiter.row();
+        if (row == null) {
+            fail(message + " is acknowledged as in-sync, but the arbiter has no record");
+        } else {
+            check(row, message);
+        }
+    }
+
+    void onRow(final Row row) {
+        noteDeletions();
+        acknowledged.forEach(message -> check(row, message));
+        original = ownerOf(row.original());
+    }
+
+    private void check(final Row row, final Message message) {
+        for (final long tag : row.members()) {
+            final Host member = ownerOf(tag);
+            if (member != null && !member.holdings.everDurable.get(message.id)) {
+                member.holdings.rescan();
+                if (!member.holdings.everDurable.get(message.id) && isKept(message)) {
+                    fail(message + " is acknowledged as in-sync, but the member " + member + " has never had it");
+                }
+            }
+        }
+    }
+
+    /** A member needs only what the original keeps. A message can begin in a segment that is deleted. */
+    private boolean isKept(final Message message) {
+        noteDeletions();
+        return deletedEnd == 0 || message.frameEnd > deletedEnd + Host.SEGMENT_FRAMES;
+    }
+
+    private void noteDeletions() {
+        if (original != null && original.holdings.state != null) {
+            deletedEnd = Math.max(deletedEnd, original.holdings.state.first);
+        }
+    }
+
+    boolean isRecorded(final Epoch epoch) {
+        final Row row = world.arbiter == null ? null : world.arbiter.row();
+        return row != null && row.epochId().equals(epoch.id());
+    }
+
+    /** Checks the stream of the last original. */
+    void requireAll(final Set<Message> stream) {
+        acknowledged.stream()
+                .filter(message -> !stream.contains(message) && !world.has(LinkFault.DAMAGE))
+                .findFirst()
+                .ifPresent(message -> fail(message + " was acknowledged as in-sync, and is lost"));
+    }
+
+    private void fail(final String problem) {
+        if (!isWaived && !world.audit.hasGap && !world.roles.isRolledBack()) {
+            world.fail(problem);
+        }
+    }
+}

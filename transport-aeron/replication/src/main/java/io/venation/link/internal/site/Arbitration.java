@@ -1,0 +1,279 @@
+package io.venation.link.internal.site;
+
+import io.venation.frame.PrintableText;
+import io.venation.journal.internal.Members;
+import io.venation.link.internal.FileErrors;
+import io.venation.link.internal.arbiter.Arbiter;
+import io.venation.link.internal.arbiter.ArbiterRecord;
+import io.venation.link.internal.arbiter.ArbiterRecord.Row;
+import io.venation.link.internal.arbiter.RecordClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides what a site asks of its arbiter. One site, the <i>owner</i>, renews the record, changes the in-sync sets, and moves all streams
+ * to itself. The others read the record. Time decides only when a site asks, and each {@link Seat} decides what it may ask. One thread.
+ */
+public final class Arbitration {
+    /** Begins each fault that this class reports to the peers. */
+    static final String FAULT = "cannot continue, because ";
+
+    private static final long TURN_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long READ_NS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final int RENEWALS_PER_SILENCE = 4;
+
+    /**
+     * Contains the settings of automatic failover.
+     *
+     * @param minimum   size of an in-sync set that acknowledges.
+     * @param silenceNs after which a site counts as lost.
+     */
+    public record Settings(Arbiter arbiter, int minimum, long silenceNs) {}
+
+    @FunctionalInterface
+    private interface Step {
+        void run(SiteStream stream, Seat seat) throws IOException;
+    }
+
+    final Settings settings;
+
+    private final Site site;
+    private final RecordClient client;
+    private final Gathering gathering = new Gathering();
+    private long turnNs;
+    private String problem = "";
+    private String fault = "";
+
+    Arbitration(final Site site, final Settings settings) {
+        this.site = site;
+        this.settings = settings;
+        client = new RecordClient(settings.arbiter(), site.env.clock(), site.env.turns()::wake);
+        turnNs = site.env.clock().nanoTime() - TURN_NS;
+    }
+
+    /** Returns why the copies should take over although they hear this site, or an empty text. */
+    String fault() {
+        return fault;
+    }
+
+    /** Returns whether this site may create a stream: it is the owner, and the record does not know the stream. */
+    boolean mayCreate(final String name) {
+        return client.record() != null && isOwner() && !client.record().rows().containsKey(name);
+    }
+
+    /** Returns whether this site is the owner of a record that has streams. */
+    boolean ownsStreams() {
+        return client.record() != null && !client.record().rows().isEmpty() && isOwner();
+    }
+
+    private boolean isOwner() {
+        final ArbiterRecord record = client.record();
+        return record.rows().isEmpty() || seats().stream().anyMatch(seat -> seat.tag() == record.owner());
+    }
+
+    private List<Seat> seats() {
+        return site.streams().stream()
+                .map(SiteStream::seat)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** An error of one disk stops no other stream. */
+    private void forEachSeat(final Step step) {
+        for (final SiteStream stream : site.streams()) {
+            try {
+                if (stream.seat() != null) {
+                    step.run(stream, stream.seat());
+                }
+            } catch (final IOException e) {
+                stream.logOnce(FileErrors.describe(stream.directory, e));
+            } catch (final UncheckedIOException e) {
+                stream.logOnce(FileErrors.describe(stream.directory, e.getCause()));
+            }
+        }
+    }
+
+    /** Returns the work done. */
+    int doWork(final long nowNs) {
+        final RecordClient.Answer answer = client.poll();
+        if (answer == RecordClient.Answer.NONE && nowNs - turnNs < TURN_NS) {
+            return 0;
+        }
+        turnNs = nowNs;
+        final ArbiterRecord record = client.record();
+        final Map<String, Row> rows = record == null ? Map.of() : record.rows();
+        forEachSeat((stream, seat) -> seat.observe(rows.get(stream.name), nowNs));
+        updateProblem();
+        final boolean isConfirmed = answer == RecordClient.Answer.CONFIRMED;
+        forEachSeat((_, seat) -> seat.store(isConfirmed, health(seat)));
+        if (record != null) {
+            site.adopt(rows.keySet());
+            if (isOwner() && client.problem().isEmpty()) {
+                forEachSeat((_, seat) -> seat.invite());
+            }
+            forEachSeat((stream, seat) -> gathering.pull(stream, seat, isOwner(), nowNs));
+        }
+        updateFault(rows, nowNs);
+        if (client.isIdle()) {
+            request(record, nowNs);
+        }
+        return answer == RecordClient.Answer.NONE ? 0 : 1;
+    }
+
+    private void updateProblem() {
+        final boolean isDown = client.failingNs() >= settings.silenceNs();
+        if (isDown == problem.isEmpty()) {
+            problem = isDown ? client.problem().isEmpty() ? RecordClient.SILENT : client.problem() : "";
+            site.options.log().accept(isDown ? "the arbiter cannot be used: " + problem : "the arbiter works again");
+        }
+    }
+
+    private Members.Health health(final Seat seat) {
+        final ArbiterRecord record = client.record();
+        return new Members.Health(
+                record == null ? seat.wasMember() : seat.isMember(),
+                !problem.isEmpty() && seat.leads() && seat.hearsNoMember(),
+                record != null && record.isPaused(),
+                problem);
+    }
+
+    private void updateFault(final Map<String, Row> rows, final long nowNs) {
+        String next = "";
+        for (final SiteStream stream : site.streams()) {
+            final Seat seat = stream.seat();
+            final boolean leads = seat != null && seat.leads();
+            if (leads && seat.isFailing()) {
+                next = "its disk fails, hangs or has lost frames";
+            } else if (leads && !problem.isEmpty() && seat.hearsNoMember()) {
+                next = "it reaches neither the arbiter nor a member";
+            } else if (rows.containsKey(stream.name)
+                    && (leads || isOwner())
+                    && stream.unservedNs(nowNs) >= settings.silenceNs()) {
+                next = "it is not the recorded original of " + PrintableText.of(stream.name);
+            }
+        }
+        next = next.isEmpty() ? "" : FAULT + next;
+        if (!next.equals(fault)) {
+            fault = next;
+            site.options.log().accept(fault.isEmpty() ? "this site can continue" : "this site " + fault);
+            site.streams().forEach(SiteStream::wake);
+        }
+    }
+
+    private void request(final ArbiterRecord record, final long nowNs) {
+        final ArbiterRecord next = record == null || !client.isFresh() ? null : propose(record, nowNs);
+        if (next != null) {
+            client.write(next);
+        } else if (client.idleNs()
+                >= (client.isFresh() && isOwner() && fault.isEmpty() && !hasSuspect()
+                        ? settings.silenceNs()
+                        : READ_NS)) {
+            client.read();
+        }
+    }
+
+    /** A stopping copy leaves the set by itself. */
+    private boolean hasSuspect() {
+        return seats().stream().anyMatch(seat -> seat.suspectsMember(TURN_NS));
+    }
+
+    /** Returns the record to write now, or null. */
+    private ArbiterRecord propose(final ArbiterRecord record, final long nowNs) {
+        final boolean isAbandoned = client.unchangedNs() >= settings.silenceNs();
+        final Map<String, Row> seized =
+                !record.isPaused() && (isAbandoned || isOwner()) ? seize(record, nowNs) : Map.of();
+        final boolean owns = isOwner()
+                || !seized.isEmpty()
+                || site.streams().stream().anyMatch(stream -> claims(stream, isAbandoned));
+        final Map<String, Row> rows = new HashMap<>(record.rows());
+        forEachSeat((stream, seat) -> {
+            final Row row = seat.propose(owns);
+            rows.compute(stream.name, (_, _) -> row);
+        });
+        rows.putAll(seized);
+        final long owner = !owns
+                ? record.owner()
+                : seats().stream()
+                        .map(Seat::tag)
+                        .filter(tag -> rows.values().stream().anyMatch(row -> row.original() == tag))
+                        .findFirst()
+                        .orElse(record.owner());
+        final boolean renews = owns
+                && !rows.isEmpty()
+                && ((fault.isEmpty() && client.writtenNs() >= settings.silenceNs() / RENEWALS_PER_SILENCE)
+                        || seats().stream().anyMatch(Seat::awaitsFormerMember));
+        final boolean isChanged = owner != record.owner()
+                || !rows.keySet().equals(record.rows().keySet())
+                || rows.entrySet().stream()
+                        .anyMatch(row -> row.getValue().generation()
+                                != record.rows().get(row.getKey()).generation());
+        return isChanged || renews ? new ArbiterRecord(owner, record.isPaused(), rows) : null;
+    }
+
+    /** A site becomes the owner if the operator has moved a stream to it, or if it leads one and no site renews the record. */
+    private boolean claims(final SiteStream stream, final boolean isAbandoned) {
+        final Seat seat = stream.seat();
+        return seat != null
+                && ((seat.succeeds() && !gathering.hasPulled(stream)) || (isAbandoned && seat.claimsAbandoned()));
+    }
+
+    /** Returns the rows of all streams that this site does not lead, if none has a working original and it may take each over. */
+    private Map<String, Row> seize(final ArbiterRecord record, final long nowNs) {
+        final List<SiteStream> others = site.streams().stream()
+                .filter(stream -> record.rows().containsKey(stream.name)
+                        && (stream.seat() == null || !stream.seat().hasOrGetsRow()))
+                .toList();
+        if (others.isEmpty()
+                || !site.names().containsAll(record.rows().keySet())
+                || others.stream().anyMatch(stream -> stream.unservedNs(nowNs) < settings.silenceNs())) {
+            return Map.of();
+        }
+        final Map<String, Row> rows = new HashMap<>();
+        forEachSeat((stream, seat) -> {
+            if (others.contains(stream)) {
+                final Row row = seat.seize();
+                if (row != null) {
+                    rows.put(stream.name, row);
+                }
+            }
+        });
+        others.stream()
+                .filter(stream -> !rows.containsKey(stream.name))
+                .forEach(
+                        stream -> stream.logOnce(
+                                "the original is silent, but this site does not take over, because it is not in sync or is damaged"));
+        return rows.size() == others.size() ? rows : Map.of();
+    }
+
+    /** Takes this site out of the sets of a running original, so that its writers need not wait for it. */
+    CompletableFuture<?> leave() {
+        final long nowNs = site.env.clock().nanoTime();
+        final Map<String, Long> tags = new HashMap<>();
+        forEachSeat((stream, seat) -> {
+            if (seat.mayLeave(nowNs)) {
+                tags.put(stream.name, seat.tag());
+            }
+        });
+        return tags.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : RecordClient.change(settings.arbiter(), record -> {
+                    final Map<String, Row> rows = new HashMap<>(record.rows());
+                    tags.forEach((name, tag) -> rows.computeIfPresent(
+                            name,
+                            (_, row) -> row.original() == tag || !row.members().contains(tag)
+                                    ? row
+                                    : new Row(row.generation() + 1, row.epochId(), row.position(), row.without(tag))));
+                    return new ArbiterRecord(record.owner(), record.isPaused(), rows);
+                });
+    }
+
+    void onClosed(final SiteStream stream) {
+        gathering.stop(stream);
+    }
+}

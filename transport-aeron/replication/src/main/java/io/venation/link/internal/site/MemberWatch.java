@@ -1,0 +1,121 @@
+package io.venation.link.internal.site;
+
+import io.venation.journal.JournalControl;
+import io.venation.journal.PeerStatus;
+import io.venation.link.internal.peer.Peer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Measures for how long the disk and the peers of one stream have been silent, by this site's monotonic clock. One thread. */
+final class MemberWatch {
+    /** A connected peer answers every second. */
+    private static final long RECENT_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+    /** A site has nearly caught up if it has the frames that were durable about so long ago. */
+    private static final long NEAR_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final class Signs {
+        long heardMs = -1;
+        long heardNs;
+        long confirmed;
+        /** When it has last confirmed frames, or has answered while none were waiting. */
+        long progressNs;
+
+        Signs(final long nowNs) {
+            heardNs = nowNs;
+            progressNs = nowNs;
+        }
+    }
+
+    /** By the tag of a directory. */
+    private final Map<Long, Signs> sites = new HashMap<>();
+
+    private final List<Long> candidates = new ArrayList<>();
+    private long nowNs;
+    private long durable;
+    private long diskNs;
+    private long nearEnd;
+    private long nextNearEnd;
+    private long nearNs;
+
+    MemberWatch(final long startNs) {
+        nowNs = startNs;
+        diskNs = startNs;
+        nearNs = startNs - NEAR_NS;
+    }
+
+    /** Reads the control file. The awaited sites are watched even without an entry. */
+    void observe(final JournalControl control, final List<Peer> peers, final List<Long> awaited, final long timeNs) {
+        nowNs = timeNs;
+        if (durable != control.durable() || durable >= control.written()) {
+            durable = control.durable();
+            diskNs = nowNs;
+        }
+        if (nowNs - nearNs >= NEAR_NS) {
+            nearNs = nowNs;
+            nearEnd = Math.min(nextNearEnd, durable);
+            nextNearEnd = durable;
+        }
+        final List<Long> present = new ArrayList<>();
+        candidates.clear();
+        for (final Peer peer : peers) {
+            final long tag = peer.entry().directoryTag();
+            if (tag != 0) {
+                present.add(tag);
+                observe(peer, signsOf(tag), control);
+            }
+        }
+        sites.keySet().removeIf(tag -> !present.contains(tag) && !awaited.contains(tag));
+        awaited.stream().filter(tag -> !present.contains(tag)).forEach(tag -> signsOf(tag).confirmed = 0);
+    }
+
+    private void observe(final Peer peer, final Signs signs, final JournalControl control) {
+        final PeerStatus entry = peer.entry();
+        final boolean isHeard = signs.heardMs != entry.heardMs();
+        final long confirmed = entry.confirmed();
+        if (confirmed > signs.confirmed || (isHeard && confirmed >= durable)) {
+            signs.progressNs = nowNs;
+        }
+        signs.heardNs = isHeard ? nowNs : signs.heardNs;
+        signs.heardMs = entry.heardMs();
+        signs.confirmed = confirmed;
+        if (nowNs - signs.progressNs < RECENT_NS
+                && confirmed >= nearEnd
+                && entry.isStreaming()
+                && !entry.isSource()
+                && entry.isIn(control.state().epoch().id())
+                && entry.first() <= control.first()
+                && entry.alert() == null
+                && peer.mayPromote()) {
+            candidates.add(entry.directoryTag());
+        }
+    }
+
+    private Signs signsOf(final long tag) {
+        return sites.computeIfAbsent(tag, _ -> new Signs(nowNs));
+    }
+
+    /** Returns the copies that follow this original closely, have all that it keeps, and may take over. */
+    List<Long> candidates() {
+        return candidates;
+    }
+
+    /** Returns the time since the last sign of life of a site. */
+    long silentNs(final long tag) {
+        return sites.containsKey(tag) ? nowNs - sites.get(tag).heardNs : Long.MAX_VALUE;
+    }
+
+    /** Returns for how long a site has confirmed nothing, or 0 if no frame waits for it. */
+    long stalledNs(final long tag) {
+        final Signs signs = signsOf(tag);
+        return signs.confirmed >= durable ? 0 : nowNs - signs.progressNs;
+    }
+
+    /** Returns for how long written frames have not become durable here. */
+    long diskStalledNs() {
+        return nowNs - diskNs;
+    }
+}

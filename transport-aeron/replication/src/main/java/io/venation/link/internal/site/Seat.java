@@ -1,0 +1,407 @@
+package io.venation.link.internal.site;
+
+import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
+import io.venation.journal.JournalReader;
+import io.venation.journal.internal.Epoch;
+import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.Members;
+import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
+import io.venation.link.internal.arbiter.ArbiterRecord.Row;
+import io.venation.link.internal.wire.Report;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * Applies the rules of automatic failover to one open journal. They keep this invariant: each member of the recorded set has each message
+ * that was acknowledged as in-sync.
+ *
+ * <ol>
+ *   <li>The original awaits each directory that is, or may be, a member.
+ *   <li>It stops awaiting one only after its own compare-and-set without that directory is confirmed.
+ *   <li>Only an intact member in the recorded epoch takes over, and it shrinks the set to itself.
+ *   <li>The original first awaits a new site, then lets it catch up, and only then asks to record it.
+ * </ol>
+ */
+final class Seat {
+    private final SiteStream stream;
+    private final JournalControl control;
+    private final Arbitration.Settings settings;
+    private final MemberWatch watch;
+
+    /** By each awaited directory that is not recorded yet: the end of the frames that can have been acknowledged without it. */
+    private final Map<Long, Long> joining = new HashMap<>();
+
+    /** Of the last record; null if that lacks the stream. */
+    private Row row;
+
+    private long tag;
+    private UUID joiningEpoch;
+
+    /** When this site has last led the stream as recorded, or has heard a site that does. */
+    private long servedNs;
+
+    Seat(final SiteStream stream, final Arbitration.Settings settings, final long nowNs) {
+        this.stream = stream;
+        this.settings = settings;
+        control = stream.served.control;
+        watch = new MemberWatch(nowNs);
+        servedNs = nowNs;
+    }
+
+    long tag() {
+        return tag;
+    }
+
+    Row row() {
+        return row;
+    }
+
+    private Members members() {
+        final Members stored = control.state().members;
+        return stored == null ? Members.NONE : stored;
+    }
+
+    boolean leads() {
+        return control.state().role().leads();
+    }
+
+    /** Returns whether the row exists, and is not older than one that this site has seen. */
+    private boolean isCurrent() {
+        return row != null && row.generation() >= members().generation();
+    }
+
+    boolean isNamedOriginal() {
+        return isCurrent() && row.original() == tag;
+    }
+
+    boolean isRecorded() {
+        return isNamedOriginal()
+                && leads()
+                && row.epochId().equals(control.state().epoch().id());
+    }
+
+    boolean isMember() {
+        return isCurrent() && row.members().contains(tag);
+    }
+
+    boolean wasMember() {
+        return members().health().isMember();
+    }
+
+    /** Returns whether this site leads the stream as recorded, or only needs a further step for that. */
+    boolean hasOrGetsRow() {
+        return isRecorded() || succeeds() || (isNamedOriginal() && isNew(row.epochId()));
+    }
+
+    /** Returns whether this original may renew a record that no other site renews. */
+    boolean claimsAbandoned() {
+        return isRecorded() || (leads() && !isCurrent() && (isUndisputed() || Watermark.isAlone(control.state())));
+    }
+
+    /** Returns whether a lineage has the recorded epoch, and this journal does not. The site then gives up its own frames for it. */
+    boolean yieldsTo(final Lineage other) {
+        return mustYield() && other.contains(row.epochId());
+    }
+
+    boolean mustYield() {
+        return isCurrent()
+                && row.original() != tag
+                && !control.state().lineage.contains(row.epochId())
+                && !row.epochId().equals(members().overruled());
+    }
+
+    /** Returns whether following a lineage would take this journal out of the recorded epoch. */
+    boolean wouldLeave(final Lineage other) {
+        return isCurrent() && control.state().lineage.contains(row.epochId()) && !other.contains(row.epochId());
+    }
+
+    /** Returns whether this site may skip frames that the original has deleted. */
+    boolean mayRestart() {
+        return isCurrent() && !isMember();
+    }
+
+    void observe(final Row known, final long nowNs) throws IOException {
+        row = known;
+        tag = stream.served.peers.own.facts().tag();
+        watch.observe(control, stream.served.peers.list(), members().awaited(), nowNs);
+        if (!leads() || !control.state().epoch().id().equals(joiningEpoch)) {
+            servedNs = leads() && joiningEpoch != null ? nowNs : servedNs; // it needs time to record a new epoch
+            joining.clear();
+            joiningEpoch = control.state().epoch().id();
+        }
+        final long silentNs = isRecorded() ? 0 : originalSilentNs();
+        if (silentNs < nowNs - servedNs) {
+            servedNs = nowNs - silentNs;
+        }
+    }
+
+    private long originalSilentNs() {
+        return stream.site.links.stream()
+                .map(stream::reportOf)
+                .filter(report -> row != null
+                        && report != null
+                        && report.journal() != null
+                        && report.journal().isOriginal()
+                        && report.journal().lineage().contains(row.epochId())
+                        && report.inquiry().fault().isEmpty())
+                .mapToLong(report -> watch.silentNs(report.journal().site().tag()))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns for how long the stream has had no working original, as far as this site can tell. */
+    long unservedNs(final long nowNs) {
+        return isRecorded() ? 0 : nowNs - servedNs;
+    }
+
+    /** Returns whether this original cannot make its frames durable, or lacks some. */
+    boolean isFailing() {
+        return watch.diskStalledNs() >= settings.silenceNs()
+                || control.durable() < Math.max(control.expectedEnd(), isRecorded() ? row.position() : 0);
+    }
+
+    boolean hearsNoMember() {
+        final List<Long> awaited = members().awaited();
+        return !awaited.isEmpty()
+                && awaited.stream().allMatch(member -> watch.silentNs(member) >= settings.silenceNs());
+    }
+
+    /** Returns whether frames have waited so long for a member that it can have left the set. */
+    boolean suspectsMember(final long patienceNs) {
+        return leads() && members().awaited().stream().anyMatch(member -> watch.stalledNs(member) >= patienceNs);
+    }
+
+    /** Stores what the last record means for the writers. {@code isConfirmed} is true if that record is this site's own last request. */
+    void store(final boolean isConfirmed, final Members.Health health) throws IOException {
+        if (tag == 0) {
+            return;
+        }
+        if (isNamedOriginal() && !leads() && isNew(row.epochId())) {
+            takeOver();
+        }
+        final SiteState state = control.state();
+        final Members known =
+                members().directory() == tag ? members() : members().unrecorded();
+        final boolean isDeleted = row == null && stream.allows(Order.DELETE) && (isConfirmed || !leads());
+        final Members set = isDeleted ? known.withSet(0, List.of()) : leads() ? setOf(known, isConfirmed) : known;
+        final Members next = new Members(
+                tag,
+                isDeleted ? 0 : Math.max(known.generation(), row == null ? 0 : row.generation()),
+                set.size(),
+                set.awaited(),
+                settings.minimum(),
+                isRecorded() ? null : known.overruled(),
+                health);
+        final boolean endsAlone = isConfirmed
+                && isRecorded()
+                && Watermark.isAlone(state)
+                && row.members().size() == 1;
+        if (endsAlone || !next.equals(state.members)) {
+            write(state, next, endsAlone);
+            if (isRecorded() && known.size() != next.size()) {
+                stream.log("the in-sync set has " + (next.size() == 1 ? "only this site" : next.size() + " sites"));
+            }
+        }
+    }
+
+    private boolean isNew(final UUID epochId) {
+        return !control.state().lineage.contains(epochId)
+                && !control.state().departures.containsKey(epochId);
+    }
+
+    private Members setOf(final Members known, final boolean isConfirmed) {
+        if (row == null) { // no site can take such a stream over
+            return known;
+        }
+        final List<Long> awaited = new ArrayList<>(isConfirmed && isRecorded() ? joining.keySet() : known.awaited());
+        if (isCurrent() && !isRecorded()) {
+            return known.withSet(0, awaited);
+        }
+        awaited.addAll(row.without(tag));
+        return known.withSet(isCurrent() ? row.members().size() : known.size(), awaited);
+    }
+
+    /** Keeps the watermark, which would fall if the set grows. */
+    private void write(final SiteState before, final Members next, final boolean endsAlone) throws IOException {
+        final long watermark = Watermark.of(control);
+        control.update(state -> {
+            if (state.epoch().equals(before.epoch())) {
+                state.members = next;
+                if (state.role().leads()) {
+                    state.watermark = endsAlone ? watermark : Math.max(state.watermark, watermark);
+                }
+            }
+        });
+    }
+
+    private void takeOver() throws IOException {
+        stream.following.stop();
+        if (FrameJournal.hasWriter(stream.directory)) { // it is about to stop
+            return;
+        }
+        try (FrameJournal journal = stream.openJournal()) {
+            final Members alone = members().unrecorded().withSet(1, List.of());
+            journal.lead(journal.nextEpoch(row.epochId(), Epoch.Cause.TAKE_OVER), state -> state.members = alone);
+        }
+        stream.log("took the stream over, because the original was silent and this site was in sync");
+        stream.wake();
+    }
+
+    /** Begins to await the sites that have nearly caught up. */
+    void invite() throws IOException {
+        if (!isRecorded() || members().size() == 0) {
+            return;
+        }
+        for (final long site : watch.candidates()) {
+            if (!row.members().contains(site)
+                    && !joining.containsKey(site)
+                    && row.members().size() + joining.size() <= JournalControl.PEER_LIMIT) {
+                final List<Long> awaited = new ArrayList<>(members().awaited());
+                awaited.add(site);
+                write(control.state(), members().withSet(members().size(), awaited), false);
+                joining.put(site, control.durable()); // after the write, because a writer reads in the opposite order
+            }
+        }
+    }
+
+    /** Returns whether this original has a row to record that has another epoch or another original. */
+    boolean succeeds() {
+        final SiteState state = control.state();
+        if (!leads() || row == null || !isCurrent() || tag == 0 || isRecorded()) {
+            return false;
+        }
+        return row.epochId().equals(members().overruled())
+                || (state.lineage.contains(row.epochId())
+                        && (!row.epochId().equals(state.epoch().id()) || Watermark.isAlone(state)));
+    }
+
+    /** Returns the row that this site wants to have recorded, or null for none. */
+    Row propose(final boolean isOwner) throws IOException {
+        if (!leads() || tag == 0) {
+            return row;
+        }
+        if (isOwner && stream.allows(Order.DELETE)) {
+            return null;
+        }
+        final SiteState state = control.state();
+        final boolean isForced = Watermark.isAlone(state);
+        if (!isCurrent()) {
+            return isOwner && (isForced || isUndisputed()) && stream.served.isInPlace() ? alone() : row;
+        }
+        if (succeeds()) {
+            return isForced || !isOrderly(state.lineage) ? alone() : successor(state);
+        }
+        return isRecorded() && isOwner ? (isForced && row.members().size() > 1 ? alone() : renewal()) : row;
+    }
+
+    private long nextGeneration() {
+        return Math.max(members().generation(), row == null ? 0 : row.generation()) + 1;
+    }
+
+    private Row alone() {
+        joining.clear();
+        return new Row(nextGeneration(), control.state().epoch().id(), control.durable(), List.of(tag));
+    }
+
+    /** Returns whether only switchovers have led from the recorded epoch to this one. The members then still have all that they had. */
+    private boolean isOrderly(final Lineage lineage) {
+        return lineage.contains(row.epochId())
+                && lineage.epochs().reversed().stream()
+                        .takeWhile(epoch -> !epoch.id().equals(row.epochId()))
+                        .allMatch(epoch -> epoch.cause() == Epoch.Cause.SWITCHOVER);
+    }
+
+    private Row successor(final SiteState state) {
+        final List<Long> members = new ArrayList<>(row.without(tag));
+        members.addFirst(tag);
+        return new Row(
+                nextGeneration(),
+                state.epoch().id(),
+                Math.max(row.position(), state.epoch().sequence()),
+                List.copyOf(members.subList(0, Math.min(members.size(), JournalControl.PEER_LIMIT + 1))));
+    }
+
+    private Row renewal() {
+        final UUID epochId = row.epochId();
+        joining.keySet()
+                .removeIf(site -> row.members().contains(site) || watch.stalledNs(site) >= settings.silenceNs());
+        final List<Long> members = new ArrayList<>(row.members());
+        joining.forEach((site, end) -> {
+            if (control.confirmedBy(site, epochId) >= Math.max(end, row.position())) {
+                members.add(site);
+            }
+        });
+        for (final long member : row.without(tag)) { // below the minimum, the member is worth more as a successor
+            if (watch.stalledNs(member) >= settings.silenceNs() && members.size() > settings.minimum()) {
+                members.remove(Long.valueOf(member));
+            }
+        }
+        long position = control.durable();
+        for (final long member : members.subList(1, members.size())) {
+            position = Math.min(position, control.confirmedBy(member, epochId));
+        }
+        return new Row(
+                members.equals(row.members()) ? row.generation() : nextGeneration(),
+                epochId,
+                Math.max(position, row.position()),
+                List.copyOf(members));
+    }
+
+    /** Returns whether writers wait for a site that the row lacks, and that is not joining. Only a confirmed request ends that. */
+    boolean awaitsFormerMember() {
+        return isRecorded()
+                && members().awaited().stream()
+                        .anyMatch(site -> !row.members().contains(site) && !joining.containsKey(site));
+    }
+
+    /** Returns whether each peer has answered, and none has a claim on the stream. An empty or older record needs that. */
+    private boolean isUndisputed() {
+        final SiteState state = control.state();
+        return stream.site.links.stream().map(stream::reportOf).allMatch(report -> {
+            if (report == null || report.journal() == null) {
+                return report != null && report.kind() != Report.Kind.UNKNOWN;
+            }
+            final Report.Journal other = report.journal();
+            return switch (state.lineage.relationOf(other.lineage())) {
+                case SAME ->
+                    other.isCopy()
+                            && !other.isFenced()
+                            && other.grant() == null
+                            && other.durable() <= control.durable();
+                case OLDER -> true;
+                case NEWER, CONFLICT -> false;
+            };
+        });
+    }
+
+    /** Returns the row with which this site takes the stream over, or null if it must not. */
+    Row seize() throws IOException {
+        if (!isMember()
+                || !control.state().lineage.contains(row.epochId())
+                || control.durable() < Math.max(row.position(), control.expectedEnd())
+                || control.damaged() != JournalControl.NOT_DAMAGED
+                || control.hiddenFrom() != JournalControl.NOT_DAMAGED
+                || (control.written() > 0 && control.written() == control.first())) {
+            return null;
+        }
+        try (JournalReader reader = new JournalReader(stream.directory, control, stream.site.env.kernels())) {
+            return reader.lacksLastFrame()
+                    ? null
+                    : new Row(nextGeneration(), UUID.randomUUID(), row.position(), List.of(tag));
+        }
+    }
+
+    /** Returns whether this is a member whose original runs, and can do without it. */
+    boolean mayLeave(final long nowNs) {
+        return isMember()
+                && !leads()
+                && row.members().size() > settings.minimum()
+                && unservedNs(nowNs) < settings.silenceNs() / 2;
+    }
+}
