@@ -5,12 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.frame.PrintableText;
 import io.venation.link.Failover;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -19,6 +20,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Keeps the value in one key of etcd, through its JSON gateway. Any thread. */
 public final class EtcdArbiter implements Arbiter {
@@ -33,6 +36,8 @@ public final class EtcdArbiter implements Arbiter {
         byte[] run() throws IOException, InterruptedException;
     }
 
+    private record Response(int status, String body) {}
+
     private final Failover settings;
     private final String key;
     private final HttpClient client;
@@ -40,7 +45,7 @@ public final class EtcdArbiter implements Arbiter {
             Thread.ofPlatform().daemon().name("venation-arbiter").factory());
 
     /** Of the last login, or null. */
-    private volatile String token;
+    private final AtomicReference<String> token = new AtomicReference<>();
 
     public EtcdArbiter(final Failover settings) {
         this.settings = settings;
@@ -110,25 +115,20 @@ public final class EtcdArbiter implements Arbiter {
 
     /** Logs in again if etcd has forgotten the token. It has not executed the request then. */
     private Map<?, ?> call(final String path, final Map<String, Object> body) throws IOException, InterruptedException {
-        if (settings.user() != null && token == null) {
-            logIn();
+        // Only a success keeps the token, because etcd does not answer at all for one from before a restore.
+        String own = token.getAndSet(null);
+        Response response = settings.user() != null && own == null ? null : post(path, body, own);
+        if (settings.user() != null && (response == null || response.status() == UNAUTHORIZED)) {
+            final Map<String, Object> login = Map.of("name", settings.user(), "password", settings.password());
+            own = String.valueOf(parse(post("auth/authenticate", login, null)).get("token"));
+            response = post(path, body, own);
         }
-        HttpResponse<String> response = post(path, body, token);
-        if (settings.user() != null
-                && (response.statusCode() == UNAUTHORIZED
-                        || response.body().contains("revision of auth store is old"))) {
-            logIn();
-            response = post(path, body, token);
-        }
-        return parse(response);
+        final Map<?, ?> answer = parse(response);
+        token.set(own);
+        return answer;
     }
 
-    private void logIn() throws IOException, InterruptedException {
-        final Map<String, Object> login = Map.of("name", settings.user(), "password", settings.password());
-        token = String.valueOf(parse(post("auth/authenticate", login, null)).get("token"));
-    }
-
-    private HttpResponse<String> post(final String path, final Map<String, Object> body, final String authorization)
+    private Response post(final String path, final Map<String, Object> body, final String authorization)
             throws IOException, InterruptedException {
         final URI address = settings.arbiter().resolve("/v3/" + path);
         final HttpRequest.Builder request = HttpRequest.newBuilder(address)
@@ -137,17 +137,28 @@ public final class EtcdArbiter implements Arbiter {
         if (authorization != null) {
             request.header("Authorization", authorization);
         }
-        return client.send(
-                request.build(),
-                HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofString(), ANSWER_LIMIT));
+        final AtomicInteger status = new AtomicInteger(OK);
+        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            client.send(request.build(), head -> {
+                status.set(head.statusCode());
+                return BodySubscribers.limiting(
+                        BodySubscribers.ofByteArrayConsumer(part -> part.ifPresent(bytes::writeBytes)), ANSWER_LIMIT);
+            });
+        } catch (final IOException e) {
+            if (status.get() == OK) { // etcd ends each error with a trailer, which the JDK's client cannot read
+                throw e;
+            }
+        }
+        return new Response(status.get(), bytes.toString(UTF_8).strip());
     }
 
-    private static Map<?, ?> parse(final HttpResponse<String> response) throws IOException {
-        final String body = response.body().strip();
-        final Map<?, ?> answer = body.startsWith("{") ? JSON.std.mapFrom(body) : Map.of();
-        if (response.statusCode() != OK) {
+    private static Map<?, ?> parse(final Response response) throws IOException {
+        final String body = response.body();
+        final Map<?, ?> answer = body.startsWith("{") && body.endsWith("}") ? JSON.std.mapFrom(body) : Map.of();
+        if (response.status() != OK) {
             final String text = Objects.toString(answer.get("message"), body);
-            throw new IOException("status " + response.statusCode() + ": "
+            throw new IOException("status " + response.status() + ": "
                     + PrintableText.of(text.substring(0, Math.min(text.length(), TEXT_LIMIT))));
         }
         if (!(answer.get("header") instanceof Map<?, ?>)) { // otherwise any server could report an empty record
