@@ -5,14 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.frame.PrintableText;
 import io.venation.link.Failover;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodySubscribers;
-import java.time.Duration;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -20,27 +17,30 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 
 /** Keeps the value in one key of etcd, through its JSON gateway. Any thread. */
 public final class EtcdArbiter implements Arbiter {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final long ANSWER_LIMIT = 4 << 20;
+    private static final int TIMEOUT_MS = 5_000;
+    private static final int ANSWER_LIMIT = 4 << 20;
     private static final int OK = 200;
     private static final int UNAUTHORIZED = 401;
     private static final int TEXT_LIMIT = 150;
 
     @FunctionalInterface
     private interface Call {
-        byte[] run() throws IOException, InterruptedException;
+        byte[] run() throws IOException;
     }
 
     private record Response(int status, String body) {}
 
     private final Failover settings;
     private final String key;
-    private final HttpClient client;
+    /** Null for the default. Connections are reused only with the same object. */
+    private final SSLSocketFactory sockets;
+
     private final ExecutorService calls = Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("venation-arbiter").factory());
 
@@ -50,11 +50,7 @@ public final class EtcdArbiter implements Arbiter {
     public EtcdArbiter(final Failover settings) {
         this.settings = settings;
         key = base64(settings.arbiter().getPath().getBytes(UTF_8));
-        final HttpClient.Builder builder = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .connectTimeout(TIMEOUT);
-        client = (settings.tls() == null ? builder : builder.sslContext(settings.tls())).build();
+        sockets = settings.tls() == null ? null : settings.tls().getSocketFactory();
     }
 
     private static String base64(final byte[] bytes) {
@@ -104,9 +100,7 @@ public final class EtcdArbiter implements Arbiter {
         calls.execute(() -> {
             try {
                 result.complete(call.run());
-            } catch (final ConnectException _) { // it has no message
-                result.completeExceptionally(new IOException("no connection"));
-            } catch (final IOException | InterruptedException | RuntimeException e) {
+            } catch (final IOException | RuntimeException e) {
                 result.completeExceptionally(e);
             }
         });
@@ -114,7 +108,7 @@ public final class EtcdArbiter implements Arbiter {
     }
 
     /** Logs in again if etcd has forgotten the token. It has not executed the request then. */
-    private Map<?, ?> call(final String path, final Map<String, Object> body) throws IOException, InterruptedException {
+    private Map<?, ?> call(final String path, final Map<String, Object> body) throws IOException {
         // Only a success keeps the token, because etcd does not answer at all for one from before a restore.
         String own = token.getAndSet(null);
         Response response = settings.user() != null && own == null ? null : post(path, body, own);
@@ -128,29 +122,29 @@ public final class EtcdArbiter implements Arbiter {
         return answer;
     }
 
+    /** etcd ends each error with a trailer, which {@code java.net.http} cannot read. A repeated request does no harm. */
     private Response post(final String path, final Map<String, Object> body, final String authorization)
-            throws IOException, InterruptedException {
-        final URI address = settings.arbiter().resolve("/v3/" + path);
-        final HttpRequest.Builder request = HttpRequest.newBuilder(address)
-                .timeout(TIMEOUT)
-                .POST(HttpRequest.BodyPublishers.ofString(JSON.std.asString(body)));
+            throws IOException {
+        final HttpURLConnection connection = (HttpURLConnection)
+                settings.arbiter().resolve("/v3/" + path).toURL().openConnection(Proxy.NO_PROXY);
+        if (sockets != null && connection instanceof final HttpsURLConnection secure) {
+            secure.setSSLSocketFactory(sockets);
+        }
+        connection.setConnectTimeout(TIMEOUT_MS);
+        connection.setReadTimeout(TIMEOUT_MS);
+        connection.setInstanceFollowRedirects(false);
+        connection.setRequestProperty("Content-Type", "application/json");
         if (authorization != null) {
-            request.header("Authorization", authorization);
+            connection.setRequestProperty("Authorization", authorization);
         }
-        final AtomicInteger status = new AtomicInteger(OK);
-        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try {
-            client.send(request.build(), head -> {
-                status.set(head.statusCode());
-                return BodySubscribers.limiting(
-                        BodySubscribers.ofByteArrayConsumer(part -> part.ifPresent(bytes::writeBytes)), ANSWER_LIMIT);
-            });
-        } catch (final IOException e) {
-            if (status.get() == OK) { // etcd ends each error with a trailer, which the JDK's client cannot read
-                throw e;
-            }
+        connection.setDoOutput(true);
+        try (OutputStream out = connection.getOutputStream()) {
+            out.write(JSON.std.asBytes(body));
         }
-        return new Response(status.get(), bytes.toString(UTF_8).strip());
+        final int status = connection.getResponseCode();
+        try (InputStream in = status == OK ? connection.getInputStream() : connection.getErrorStream()) {
+            return new Response(status, in == null ? "" : new String(in.readNBytes(ANSWER_LIMIT), UTF_8).strip());
+        }
     }
 
     private static Map<?, ?> parse(final Response response) throws IOException {
@@ -174,6 +168,5 @@ public final class EtcdArbiter implements Arbiter {
     @Override
     public void close() {
         calls.shutdownNow();
-        client.shutdownNow();
     }
 }

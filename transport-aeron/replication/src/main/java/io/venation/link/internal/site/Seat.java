@@ -219,12 +219,16 @@ final class Seat {
         if (row == null) { // no site can take such a stream over
             return known;
         }
-        final List<Long> awaited = new ArrayList<>(isConfirmed && isRecorded() ? joining.keySet() : known.awaited());
+        final List<Long> awaited = new ArrayList<>(mayStopAwaiting(isConfirmed) ? joining.keySet() : known.awaited());
         if (isCurrent() && !isRecorded()) {
             return known.withSet(0, awaited);
         }
         awaited.addAll(row.without(tag));
         return known.withSet(isCurrent() ? row.members().size() : known.size(), awaited);
+    }
+
+    private boolean mayStopAwaiting(final boolean isConfirmed) {
+        return isConfirmed && isRecorded();
     }
 
     /** Keeps the watermark, which would fall if the set grows. */
@@ -262,12 +266,16 @@ final class Seat {
             if (!row.members().contains(site)
                     && !joining.containsKey(site)
                     && row.members().size() + joining.size() <= JournalControl.PEER_LIMIT) {
-                final List<Long> awaited = new ArrayList<>(members().awaited());
-                awaited.add(site);
-                write(control.state(), members().withSet(members().size(), awaited), false);
+                await(site);
                 joining.put(site, control.durable()); // after the write, because a writer reads in the opposite order
             }
         }
+    }
+
+    private void await(final long site) throws IOException {
+        final List<Long> awaited = new ArrayList<>(members().awaited());
+        awaited.add(site);
+        write(control.state(), members().withSet(members().size(), awaited), false);
     }
 
     /** Returns whether this original has a row to record that has another epoch or another original. */
@@ -333,7 +341,7 @@ final class Seat {
                 .removeIf(site -> row.members().contains(site) || watch.stalledNs(site) >= settings.silenceNs());
         final List<Long> members = new ArrayList<>(row.members());
         joining.forEach((site, end) -> {
-            if (control.confirmedBy(site, epochId) >= Math.max(end, row.position())) {
+            if (hasCaughtUp(site, end)) {
                 members.add(site);
             }
         });
@@ -351,6 +359,10 @@ final class Seat {
                 epochId,
                 Math.max(position, row.position()),
                 List.copyOf(members));
+    }
+
+    private boolean hasCaughtUp(final long site, final long end) {
+        return control.confirmedBy(site, row.epochId()) >= Math.max(end, row.position());
     }
 
     /** Returns whether writers wait for a site that the row lacks, and that is not joining. Only a confirmed request ends that. */
