@@ -4,7 +4,7 @@
 # Tools that some tests compare with; `mvn verify` passes without them.
 packages=(clang libclang-rt-14-dev make gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user
           b3sum libdigest-sha3-perl shellcheck util-linux procps systemd mypy pyflakes3 iproute2 nftables conntrack rsync
-          exfat-fuse exfatprogs bindfs rclone python3-sphinx python3-myst-parser furo kcat python3-kafka etcd-client openssl)
+          exfat-fuse exfatprogs bindfs rclone python3-sphinx python3-myst-parser furo kcat python3-kafka etcd-client haproxy openssl)
 if command -v apt-get >/dev/null && [ "$(id -u)" = 0 ]; then
     export DEBIAN_FRONTEND=noninteractive
     apt-get update -qq

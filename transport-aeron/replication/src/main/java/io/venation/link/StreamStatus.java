@@ -224,7 +224,10 @@ public record StreamStatus(
         if (members.health().isPaused()) {
             warnings.add("automatic failover is paused. To end that: venation link arbiter URL --resume");
         }
-        if (!state.role().leads()) {
+        if (state.isDeleted()) {
+            warnings.add(
+                    "the arbiter no longer knows this stream. If it was deleted at the original, run `venation link delete` here too");
+        } else if (!state.role().leads()) {
             if (!members.health().isMember()) {
                 warnings.add(
                         "this site is not in the in-sync set, so it cannot take over. It joins when it has caught up, if it has the permission to promote");

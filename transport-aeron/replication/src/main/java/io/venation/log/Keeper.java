@@ -202,7 +202,7 @@ final class Keeper implements AutoCloseable {
         } else if (appender == null && !openAppender()) {
             return openedNs + CHECK_NS - System.nanoTime();
         } else if (!state.invitesWriters()) {
-            enter(state.members.size() == 0 ? UNRECORDED : ISOLATED);
+            enter(state.members.health().isIsolated() ? ISOLATED : UNRECORDED);
         } else if (!(phase instanceof Open)) {
             enter(UNCONFIRMED); // first, so that a confirmation wakes this thread
             enter(isConfirmed() ? new Open(appender) : UNCONFIRMED);

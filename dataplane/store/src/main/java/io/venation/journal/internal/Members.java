@@ -22,7 +22,8 @@ import java.util.UUID;
 public record Members(
         long directory, long generation, int size, List<Long> awaited, int minimum, UUID overruled, Health health) {
     /** Of a site that has not heard its arbiter yet. */
-    public static final Members NONE = new Members(0, 0, 0, List.of(), 1, null, new Health(false, false, false, ""));
+    public static final Members NONE =
+            new Members(0, 0, 0, List.of(), 1, null, new Health(false, false, false, false, ""));
 
     /**
      * Describes the site's relation to its arbiter. No acknowledgement depends on it.
@@ -30,9 +31,10 @@ public record Members(
      * @param isMember   whether the last record has this directory in the set.
      * @param isIsolated whether this original reaches neither the arbiter nor a member.
      * @param isPaused   whether the operator has paused automatic failover.
+     * @param isDeleted  whether the record has had the stream, and lacks it now.
      * @param problem    why the arbiter cannot be used, or an empty text.
      */
-    public record Health(boolean isMember, boolean isIsolated, boolean isPaused, String problem) {}
+    public record Health(boolean isMember, boolean isIsolated, boolean isPaused, boolean isDeleted, String problem) {}
 
     public Members {
         awaited = awaited.stream().distinct().sorted().toList();
@@ -80,6 +82,7 @@ public record Members(
         out.writeBoolean(health.isMember());
         out.writeBoolean(health.isIsolated());
         out.writeBoolean(health.isPaused());
+        out.writeBoolean(health.isDeleted());
         out.writeUTF(health.problem());
     }
 
@@ -98,6 +101,6 @@ public record Members(
                 awaited,
                 in.readUnsignedByte(),
                 in.readBoolean() ? Fields.readId(in) : null,
-                new Health(in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readUTF()));
+                new Health(in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readUTF()));
     }
 }

@@ -126,9 +126,15 @@ public final class SiteState {
     /** Returns whether clients should write here. With an arbiter, an original does not invite them if another site can have replaced it. */
     public boolean invitesWriters() {
         return isWritable()
+                && !isDeleted()
                 && (members == null
                         || Watermark.isAlone(this)
                         || (members.size() > 0 && !members.health().isIsolated()));
+    }
+
+    /** Returns whether the arbiter's record shows that the stream was deleted at its original. */
+    public boolean isDeleted() {
+        return members != null && members.health().isDeleted();
     }
 
     /** Returns for how many other sites the last writer waits, besides the in-sync set. */

@@ -73,7 +73,8 @@ record LinkStreamsStatus(PageOption.Streams streams) implements Metrics.Source {
 
     private static boolean isUsed(final Path directory) {
         try (JournalControl control = JournalControl.open(directory)) {
-            return control.written() > 0 || control.expectedEnd() > 0;
+            return (control.written() > 0 || control.expectedEnd() > 0)
+                    && !control.state().isDeleted();
         } catch (final IOException _) {
             return true;
         }

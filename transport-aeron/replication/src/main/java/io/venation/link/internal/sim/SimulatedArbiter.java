@@ -27,6 +27,12 @@ final class SimulatedArbiter {
     /** By site: until when it cannot reach the arbiter. */
     private final Map<Host, Long> cutUntilMs = new HashMap<>();
 
+    /** By site: until when its requests are lost. */
+    private final Map<Host, Long> mutedUntilMs = new HashMap<>();
+
+    /** By site: a request that lands after its next read. */
+    private final Map<Host, Supplier<byte[]>> held = new HashMap<>();
+
     private final int minimum;
     private final int faultPercent;
     private byte[] value = {};
@@ -44,20 +50,44 @@ final class SimulatedArbiter {
         final Arbiter client = new Arbiter() {
             @Override
             public CompletableFuture<byte[]> read() {
-                return send(program, () -> value);
+                return send(program, () -> readAndLand(program.host));
             }
 
             @Override
             public CompletableFuture<byte[]> compareAndSet(final byte[] expected, final byte[] next) {
-                return send(program, () -> Arrays.equals(expected, value) ? set(program.host, next) : value);
+                final Supplier<byte[]> request = () -> Arrays.equals(expected, value) ? set(program.host, next) : value;
+                if (!isHealed && !program.mount.isKilled() && changesSet(next) && world.chance(2 * faultPercent)) {
+                    held.put(program.host, request);
+                    if (world.chance(50)) {
+                        program.mount.killAfter(1);
+                    }
+                    return new CompletableFuture<>();
+                }
+                return send(program, request);
             }
         };
         return new Arbitration.Settings(client, minimum, TimeUnit.SECONDS.toNanos(2));
     }
 
+    private boolean changesSet(final byte[] next) {
+        return row() != null && !row().members().equals(rowOf(next).members());
+    }
+
+    /** The worst time for a late request is just after a read that shows no trace of it. */
+    private byte[] readAndLand(final Host host) {
+        final byte[] before = value;
+        final Supplier<byte[]> late = held.remove(host);
+        if (late != null) {
+            world.trace("a late request of " + host + " arrives");
+            final byte[] _ = late.get();
+            mutedUntilMs.put(host, world.soon(1_000));
+        }
+        return before;
+    }
+
     private CompletableFuture<byte[]> send(final Program program, final Supplier<byte[]> request) {
         final CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        if (!program.mount.isKilled()) {
+        if (!program.mount.isKilled() && world.nowMs() >= mutedUntilMs.getOrDefault(program.host, 0L)) {
             travel(program.host, () -> {
                 final byte[] result = request.get();
                 travel(program.host, () -> answer.complete(result));
@@ -89,8 +119,12 @@ final class SimulatedArbiter {
 
     /** Returns the true row of the stream, or null. */
     Row row() {
+        return rowOf(value);
+    }
+
+    private static Row rowOf(final byte[] bytes) {
         try {
-            return ArbiterRecord.decode(value).rows().get(Host.STREAM);
+            return ArbiterRecord.decode(bytes).rows().get(Host.STREAM);
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -47,6 +47,10 @@ public final class Arbitration {
     private final RecordClient client;
     private final Gathering gathering = new Gathering();
     private long turnNs;
+
+    /** Each site is the owner of a record without streams. */
+    private boolean isOwner;
+
     private String problem = "";
     private String fault = "";
 
@@ -64,17 +68,17 @@ public final class Arbitration {
 
     /** Returns whether this site may create a stream: it is the owner, and the record does not know the stream. */
     boolean mayCreate(final String name) {
-        return client.record() != null && isOwner() && !client.record().rows().containsKey(name);
+        return isOwner && !client.record().rows().containsKey(name);
     }
 
     /** Returns whether this site is the owner of a record that has streams. */
     boolean ownsStreams() {
-        return client.record() != null && !client.record().rows().isEmpty() && isOwner();
+        return isOwner && !client.record().rows().isEmpty();
     }
 
-    private boolean isOwner() {
-        final ArbiterRecord record = client.record();
-        return record.rows().isEmpty() || seats().stream().anyMatch(seat -> seat.tag() == record.owner());
+    /** Makes the next turn due, because a role has changed. */
+    void hurry() {
+        turnNs -= TURN_NS;
     }
 
     private List<Seat> seats() {
@@ -109,15 +113,16 @@ public final class Arbitration {
         final ArbiterRecord record = client.record();
         final Map<String, Row> rows = record == null ? Map.of() : record.rows();
         forEachSeat((stream, seat) -> seat.observe(rows.get(stream.name), nowNs));
+        isOwner = record != null && (rows.isEmpty() || seats().stream().anyMatch(seat -> seat.tag() == record.owner()));
         updateProblem();
         final boolean isConfirmed = answer == RecordClient.Answer.CONFIRMED;
         forEachSeat((_, seat) -> seat.store(isConfirmed, health(seat)));
         if (record != null) {
-            site.adopt(rows.keySet());
-            if (isOwner() && client.problem().isEmpty()) {
+            site.adopt(rows.keySet(), nowNs);
+            if (isOwner && client.problem().isEmpty()) {
                 forEachSeat((_, seat) -> seat.invite());
             }
-            forEachSeat((stream, seat) -> gathering.pull(stream, seat, isOwner(), nowNs));
+            forEachSeat((stream, seat) -> gathering.pull(stream, seat, isOwner, nowNs));
         }
         updateFault(rows, nowNs);
         if (client.isIdle()) {
@@ -140,6 +145,7 @@ public final class Arbitration {
                 record == null ? seat.wasMember() : seat.isMember(),
                 !problem.isEmpty() && seat.leads() && seat.hearsNoMember(),
                 record != null && record.isPaused(),
+                record != null && !record.rows().isEmpty() && seat.isForgotten(),
                 problem);
     }
 
@@ -153,7 +159,7 @@ public final class Arbitration {
             } else if (leads && !problem.isEmpty() && seat.hearsNoMember()) {
                 next = "it reaches neither the arbiter nor a member";
             } else if (rows.containsKey(stream.name)
-                    && (leads || isOwner())
+                    && (leads || isOwner)
                     && stream.unservedNs(nowNs) >= settings.silenceNs()) {
                 next = "it is not the recorded original of " + PrintableText.of(stream.name);
             }
@@ -171,9 +177,7 @@ public final class Arbitration {
         if (next != null) {
             client.write(next);
         } else if (client.idleNs()
-                >= (client.isFresh() && isOwner() && fault.isEmpty() && !hasSuspect()
-                        ? settings.silenceNs()
-                        : READ_NS)) {
+                >= (client.isFresh() && isOwner && fault.isEmpty() && !hasSuspect() ? settings.silenceNs() : READ_NS)) {
             client.read();
         }
     }
@@ -187,10 +191,9 @@ public final class Arbitration {
     private ArbiterRecord propose(final ArbiterRecord record, final long nowNs) {
         final boolean isAbandoned = client.unchangedNs() >= settings.silenceNs();
         final Map<String, Row> seized =
-                !record.isPaused() && (isAbandoned || isOwner()) ? seize(record, nowNs) : Map.of();
-        final boolean owns = isOwner()
-                || !seized.isEmpty()
-                || site.streams().stream().anyMatch(stream -> claims(stream, isAbandoned));
+                !record.isPaused() && (isAbandoned || isOwner) ? seize(record, nowNs) : Map.of();
+        final boolean owns =
+                isOwner || !seized.isEmpty() || site.streams().stream().anyMatch(stream -> claims(stream, isAbandoned));
         final Map<String, Row> rows = new HashMap<>(record.rows());
         forEachSeat((stream, seat) -> {
             final Row row = seat.propose(owns);

@@ -90,6 +90,17 @@ final class Seat {
         return isCurrent() && row.members().contains(tag);
     }
 
+    /** Returns whether the record has had this stream, and lacks it now. An original that can still record it again does not count. */
+    boolean isForgotten() {
+        return row == null && members().generation() > 0 && !(leads() && hasPeerWithStream());
+    }
+
+    private boolean hasPeerWithStream() {
+        return stream.site.links.stream()
+                .map(stream::reportOf)
+                .anyMatch(report -> report == null || report.kind() != Report.Kind.NOTHING);
+    }
+
     boolean wasMember() {
         return members().health().isMember();
     }
@@ -188,7 +199,8 @@ final class Seat {
         final SiteState state = control.state();
         final Members known =
                 members().directory() == tag ? members() : members().unrecorded();
-        final boolean isDeleted = row == null && stream.allows(Order.DELETE) && (isConfirmed || !leads());
+        final boolean isDeleted =
+                row == null && stream.allows(Order.DELETE) && (isConfirmed || !leads() || health.isDeleted());
         final Members set = isDeleted ? known.withSet(0, List.of()) : leads() ? setOf(known, isConfirmed) : known;
         final Members next = new Members(
                 tag,
@@ -294,13 +306,13 @@ final class Seat {
         if (!leads() || tag == 0) {
             return row;
         }
-        if (isOwner && stream.allows(Order.DELETE)) {
-            return null;
+        if (stream.allows(Order.DELETE)) {
+            return isOwner ? null : row;
         }
         final SiteState state = control.state();
         final boolean isForced = Watermark.isAlone(state);
         if (!isCurrent()) {
-            return isOwner && (isForced || isUndisputed()) && stream.served.isInPlace() ? alone() : row;
+            return (isForced || isUndisputed()) && stream.served.isInPlace() ? alone() : row;
         }
         if (succeeds()) {
             return isForced || !isOrderly(state.lineage) ? alone() : successor(state);
@@ -376,8 +388,10 @@ final class Seat {
     private boolean isUndisputed() {
         final SiteState state = control.state();
         return stream.site.links.stream().map(stream::reportOf).allMatch(report -> {
-            if (report == null || report.journal() == null) {
-                return report != null && report.kind() != Report.Kind.UNKNOWN;
+            if (report == null || report.journal() == null) { // a peer that lacks a known stream can have deleted it
+                return report != null
+                        && report.kind() != Report.Kind.UNKNOWN
+                        && members().generation() == 0;
             }
             final Report.Journal other = report.journal();
             return switch (state.lineage.relationOf(other.lineage())) {

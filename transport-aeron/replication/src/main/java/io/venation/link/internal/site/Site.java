@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,6 +33,8 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     private static final long DECISION_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int FAULT_LIMIT = 10;
     private static final long LISTING_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long ADOPTION_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** Lists the directories of the streams. The site calls it every second. */
     @FunctionalInterface
@@ -98,8 +100,8 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     final Set<ReportExchange> exchanges = new LinkedHashSet<>();
 
     private final Map<String, SiteStream> streams = new LinkedHashMap<>();
-    /** The recorded streams that this site has tried to add, and does not have. */
-    private final Set<String> adopted = new HashSet<>();
+    /** By each recorded stream that this site lacks: when it has last tried to add it. */
+    private final Map<String, Long> adoptedNs = new HashMap<>();
 
     private volatile List<String> names = List.of();
     private long version;
@@ -203,24 +205,32 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     }
 
     /** Adds the streams that other sites have, and this one lacks. */
-    void adopt(final Set<String> recorded) {
+    void adopt(final Set<String> recorded, final long nowNs) {
+        adoptedNs.keySet().removeIf(name -> streams.containsKey(name) || !recorded.contains(name));
         for (final String name : recorded) {
-            if (streams.containsKey(name)) {
-                adopted.remove(name);
-            } else if (adopted.add(name)) {
-                try {
-                    if (JournalSearch.isStreamName(name)) {
-                        options.directories().add(name);
-                    }
-                    list(env.clock().nanoTime());
-                } catch (final IOException | IllegalArgumentException e) {
-                    options.log().accept(PrintableText.of(name + ": " + e.getMessage()));
-                }
-                if (!streams.containsKey(name)) {
+            final Long lastNs = adoptedNs.get(name);
+            if (!streams.containsKey(name) && (lastNs == null || nowNs - lastNs >= ADOPTION_NS)) {
+                adoptedNs.put(name, nowNs);
+                final String problem = tryAdd(name, nowNs);
+                if (lastNs == null && !streams.containsKey(name)) {
                     options.log()
-                            .accept("this site cannot take over until it has the stream " + PrintableText.of(name));
+                            .accept(PrintableText.of(
+                                    "this site cannot take over until it has the stream " + name + problem));
                 }
             }
+        }
+    }
+
+    /** Returns the error after a colon, or an empty text. */
+    private String tryAdd(final String name, final long nowNs) {
+        try {
+            if (JournalSearch.isStreamName(name)) {
+                options.directories().add(name);
+            }
+            list(nowNs);
+            return "";
+        } catch (final IOException | IllegalArgumentException e) {
+            return ": " + e.getMessage();
         }
     }
 

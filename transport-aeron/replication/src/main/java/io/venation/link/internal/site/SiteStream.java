@@ -294,6 +294,9 @@ final class SiteStream implements AutoCloseable {
         if (!role(state).equals(role(decided))) {
             log(role(state));
             logged.clear();
+            if (site.arbitration != null) {
+                site.arbitration.hurry();
+            }
             served.control.peers().stream()
                     .filter(peer -> peer.alert() == Alert.NEEDS_REWIND)
                     .forEach(peer -> peer.alert(null));

@@ -11,7 +11,9 @@ import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.MethodModel;
 import java.lang.reflect.Constructor;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.PrimitiveIterator;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -27,12 +29,15 @@ final class PlantedBug extends ClassLoader {
     private boolean isPlanted;
 
     /** Returns the failure of a seed. Only types of the JDK pass between the two copies of the link. */
-    record Runs() implements LongFunction<String> {
+    record Runs(boolean hasArbiter) implements LongFunction<String> {
         @Override
         public String apply(final long seed) {
-            return LinkSimulation.run(seed, EnumSet.range(LinkFault.KILLS, LinkFault.OUTAGES), null)
-                    .failure();
+            return LinkSimulation.run(seed, kinds(hasArbiter), null).failure();
         }
+    }
+
+    private static Set<LinkFault> kinds(final boolean hasArbiter) {
+        return EnumSet.range(LinkFault.KILLS, hasArbiter ? LinkFault.ARBITER : LinkFault.OUTAGES);
     }
 
     /** Describes a bug. The method is its name, and the start of its descriptor. */
@@ -44,7 +49,7 @@ final class PlantedBug extends ClassLoader {
     }
 
     private static boolean hasAll(final long seed, final LinkFault... kinds) {
-        try (World world = new World(seed, EnumSet.range(LinkFault.KILLS, LinkFault.OUTAGES), null)) {
+        try (World world = new World(seed, kinds(List.of(kinds).contains(LinkFault.ARBITER)), null)) {
             return Stream.of(kinds).allMatch(world::has);
         }
     }
@@ -55,9 +60,10 @@ final class PlantedBug extends ClassLoader {
      */
     void assertFound(final long knownSeed, final String failure, final LinkFault... needed)
             throws ReflectiveOperationException {
-        final Constructor<?> constructor = loadClass(Runs.class.getName()).getDeclaredConstructor();
+        final Constructor<?> constructor = loadClass(Runs.class.getName()).getDeclaredConstructor(boolean.class);
+        final boolean hasArbiter = List.of(needed).contains(LinkFault.ARBITER);
         constructor.setAccessible(true);
-        final LongFunction<?> runs = (LongFunction<?>) constructor.newInstance();
+        final LongFunction<?> runs = (LongFunction<?>) constructor.newInstance(hasArbiter);
         loadClass(className);
         assertTrue(isPlanted, className + " has no method " + method);
         final PrimitiveIterator.OfLong seeds = LongStream.iterate(knownSeed, seed -> seed + 1)
@@ -67,7 +73,7 @@ final class PlantedBug extends ClassLoader {
         while (seeds.hasNext()) {
             final long seed = seeds.nextLong();
             if (runs.apply(seed) instanceof final String found && found.contains(failure)) {
-                assertNull(new Runs().apply(seed), "without the bug");
+                assertNull(new Runs(hasArbiter).apply(seed), "without the bug");
                 if (seed != knownSeed) {
                     System.out.println(method + ": seed " + seed);
                 }

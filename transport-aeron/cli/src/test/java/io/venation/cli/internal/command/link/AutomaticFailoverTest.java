@@ -3,6 +3,7 @@ package io.venation.cli.internal.command.link;
 import static io.venation.cli.internal.command.link.JournalCommands.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
@@ -155,6 +156,45 @@ final class AutomaticFailoverTest {
                 write("b", "three");
                 assertEquals("one\nthree\n", at("b/orders").out("read"));
             }
+        }
+    }
+
+    @Test
+    void shouldLetKafkasClientContinueBehindTheProxy() throws Exception {
+        assumeTrue(
+                Files.isExecutable(Path.of("/usr/sbin/haproxy")) && Etcd.isInstalled("kcat"),
+                "skipped: needs haproxy and kcat");
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false);
+                ProxiedSites sites = new ProxiedSites()) {
+            sites.options = "--arbiter " + etcd.url();
+            sites.start(folder, "orders");
+            produce(sites, "one");
+            sites.kill(0);
+            produce(sites, "two");
+            assertEquals("one\ntwo\n", sites.journals.get(1).out("read"));
+        }
+    }
+
+    private void produce(final ProxiedSites sites, final String text) throws Exception {
+        final Path file = Files.writeString(folder.resolve(text), text);
+        final Process producer = new ProcessBuilder(
+                        "kcat",
+                        "-P",
+                        "-E",
+                        "-b",
+                        sites.address,
+                        "-t",
+                        "orders",
+                        "-X",
+                        "enable.idempotence=true",
+                        file.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("kcat.log").toFile())
+                .start();
+        try {
+            assertEquals(0, producer.waitFor(), Files.readString(folder.resolve("kcat.log")));
+        } finally {
+            producer.destroyForcibly();
         }
     }
 

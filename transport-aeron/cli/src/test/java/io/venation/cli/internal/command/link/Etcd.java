@@ -35,7 +35,7 @@ final class Etcd implements AutoCloseable {
         start();
     }
 
-    private static boolean isInstalled(final String program) {
+    static boolean isInstalled(final String program) {
         return Stream.of(System.getenv("PATH").split(":", -1))
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
     }

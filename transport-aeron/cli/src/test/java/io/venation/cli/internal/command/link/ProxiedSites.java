@@ -18,6 +18,9 @@ final class ProxiedSites implements AutoCloseable {
     final List<JournalCommands> journals = new ArrayList<>();
     int original;
 
+    /** Of both services, for the return of a former original. */
+    String options = "--rewind";
+
     private final List<String> links = List.of(FreePort.findAddress(), FreePort.findAddress());
     private final List<String> endpoints = List.of(FreePort.findAddress(), FreePort.findAddress());
     private final List<Integer> monitors = List.of(FreePort.find(), FreePort.find());
@@ -48,7 +51,8 @@ final class ProxiedSites implements AutoCloseable {
                 List.of(),
                 Map.of(),
                 journals.get(site)
-                        .words("run --rewind --page 0 --listen " + links.get(site) + " --peer " + links.get(1 - site)
+                        .words("run " + options + " --page 0 --listen " + links.get(site) + " --peer "
+                                + links.get(1 - site)
                                 + " --kafka "
                                 + endpoints.get(site) + " --kafka-advertise " + address + " --metrics 127.0.0.1:"
                                 + monitors.get(site)

@@ -1,0 +1,35 @@
+package io.venation.link.internal.sim;
+
+import java.lang.classfile.CodeBuilder;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Shows that the audit finds a break of each rule of automatic failover. */
+@Tag("slow")
+final class PlantedFailoverBugsTest {
+    private static final String SEAT = "io.venation.link.internal.site.Seat";
+    private static final String BROKEN = "acknowledged as in-sync";
+
+    /** The bugs are: a read ends the wait for a site, any copy takes over, and a site is admitted before it has caught up. */
+    @ParameterizedTest
+    @CsvSource({"mayStopAwaiting(, 0", "isMember(, 0", "hasCaughtUp(, 0"})
+    void shouldFindConditionThatAlwaysHolds(final String method, final long seed) throws ReflectiveOperationException {
+        new PlantedBug(SEAT, method, code -> code.iconst_1().ireturn()).assertFound(seed, BROKEN, LinkFault.ARBITER);
+    }
+
+    @Test
+    void shouldFindSiteThatIsAdmittedWithoutBeingAwaited() throws ReflectiveOperationException {
+        new PlantedBug(SEAT, "await(", CodeBuilder::return_).assertFound(0, BROKEN, LinkFault.ARBITER);
+    }
+
+    @Test
+    void shouldFindWriterThatIgnoresTheSet() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.journal.PeerTable",
+                        "confirmedBy(",
+                        code -> code.loadConstant(1L << 40).lreturn())
+                .assertFound(0, BROKEN, LinkFault.ARBITER);
+    }
+}
