@@ -57,7 +57,8 @@ public final class LinkSite implements Agent, AutoCloseable {
 
         /**
          * Returns whether the site must refuse to start if a listed directory has other files or cannot be read. Otherwise it logs that, and
-         * runs the other streams. Return false for a directory that a search has found.
+         * runs the other streams. Return false for a directory that a search has found. The site also deletes such a directory if
+         * the arbiter records its stream as deleted.
          */
         default boolean isRequired(final Path directory) {
             return true;
@@ -163,6 +164,7 @@ public final class LinkSite implements Agent, AutoCloseable {
                                     ? null
                                     : new Arbitration.Settings(
                                             arbiter,
+                                            failover.arbiter().getPath().hashCode() | 1,
                                             failover.minInSync(),
                                             failover.silence().toNanos()),
                             network.log()),

@@ -226,7 +226,7 @@ public record StreamStatus(
         }
         if (state.isDeleted()) {
             warnings.add(
-                    "the arbiter no longer knows this stream. If it was deleted at the original, run `venation link delete` here too");
+                    "this stream was deleted at its original. Start the site without it, and run `venation link delete` here too");
         } else if (!state.role().leads()) {
             if (!members.health().isMember()) {
                 warnings.add(

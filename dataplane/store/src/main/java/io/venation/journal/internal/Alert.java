@@ -26,7 +26,9 @@ public enum Alert {
     /** The site has begun after frames that still wait for their acknowledgement. */
     BEGAN_LATE(10),
     /** As {@link #OVERTAKEN}, but the gap is allowed, and waits for the answer of another peer. */
-    GAP_WAITS(11);
+    GAP_WAITS(11),
+    /** Only one of both sites has an arbiter, or their keys differ. */
+    OTHER_ARBITER(12);
 
     /** In the control file. */
     public final int code;
@@ -60,6 +62,8 @@ public enum Alert {
                         " runs twice: two processes have its name, its key or the id of its directory, and only the first one counts. Stop one, or give it its own --name or key and a new directory";
                     case BEGAN_LATE ->
                         " lacks earlier frames that still wait for their acknowledgement, so it does not count. Connect the other sites, or give that site a new directory while this one runs";
+                    case OTHER_ARBITER ->
+                        " does not have the same arbiter as this site, so automatic failover does not work. Give all sites the same path in --arbiter";
                     case OTHER_STREAM -> " has another stream with this name. Give one of the sites a new directory";
                     case NEEDS_REWIND ->
                         " has taken the stream over, and lacks frames of this site. To move them to a separate journal and follow, run `venation link rewind` here, or start the link with --rewind";

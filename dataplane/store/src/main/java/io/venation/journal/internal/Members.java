@@ -31,7 +31,7 @@ public record Members(
      * @param isMember   whether the last record has this directory in the set.
      * @param isIsolated whether this original reaches neither the arbiter nor a member.
      * @param isPaused   whether the operator has paused automatic failover.
-     * @param isDeleted  whether the record has had the stream, and lacks it now.
+     * @param isDeleted  whether the record lists the stream as deleted.
      * @param problem    why the arbiter cannot be used, or an empty text.
      */
     public record Health(boolean isMember, boolean isIsolated, boolean isPaused, boolean isDeleted, String problem) {}

@@ -20,9 +20,12 @@ import java.util.zip.CRC32C;
  * @param owner    a directory of the site that renews the record, and to which all streams move.
  * @param isPaused whether no site may take over by itself.
  * @param rows     by the names of the streams.
+ * @param deleted  the ids of the last 1,024 deleted streams, the oldest first. Each site that has one deletes it too.
  */
-public record ArbiterRecord(long owner, boolean isPaused, Map<String, Row> rows) {
-    public static final ArbiterRecord EMPTY = new ArbiterRecord(0, false, Map.of());
+public record ArbiterRecord(long owner, boolean isPaused, Map<String, Row> rows, List<UUID> deleted) {
+    public static final ArbiterRecord EMPTY = new ArbiterRecord(0, false, Map.of(), List.of());
+
+    private static final int DELETED_LIMIT = 1_024;
 
     /** "VENARBI" and the version. */
     private static final long MAGIC = 0x56454e4152424901L;
@@ -49,6 +52,7 @@ public record ArbiterRecord(long owner, boolean isPaused, Map<String, Row> rows)
 
     public ArbiterRecord {
         rows = Collections.unmodifiableMap(new TreeMap<>(rows));
+        deleted = List.copyOf(deleted.subList(Math.max(0, deleted.size() - DELETED_LIMIT), deleted.size()));
     }
 
     /** Returns a value that differs from all others, because it has a random token. So no late request can match it by chance. */
@@ -70,6 +74,10 @@ public record ArbiterRecord(long owner, boolean isPaused, Map<String, Row> rows)
                 for (final long member : row.members()) {
                     out.writeLong(member);
                 }
+            }
+            out.writeShort(deleted.size());
+            for (final UUID streamId : deleted) {
+                Fields.writeId(out, streamId);
             }
         });
         ByteBuffer.wrap(bytes).putInt(Long.BYTES, checksum(bytes));
@@ -100,7 +108,11 @@ public record ArbiterRecord(long owner, boolean isPaused, Map<String, Row> rows)
                             Fields.readCount(in, Fields.SEQUENCE_LIMIT),
                             readMembers(in)));
         }
-        return new ArbiterRecord(owner, isPaused, rows);
+        final List<UUID> deleted = new ArrayList<>();
+        for (int count = in.readUnsignedShort(); count > 0; count--) {
+            deleted.add(Fields.readId(in));
+        }
+        return new ArbiterRecord(owner, isPaused, rows, deleted);
     }
 
     private static List<Long> readMembers(final DataInputStream in) throws IOException {

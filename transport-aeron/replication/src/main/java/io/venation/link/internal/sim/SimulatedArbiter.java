@@ -66,7 +66,7 @@ final class SimulatedArbiter {
                 return send(program, request);
             }
         };
-        return new Arbitration.Settings(client, minimum, TimeUnit.SECONDS.toNanos(2));
+        return new Arbitration.Settings(client, 1, minimum, TimeUnit.SECONDS.toNanos(2));
     }
 
     private boolean changesSet(final byte[] next) {

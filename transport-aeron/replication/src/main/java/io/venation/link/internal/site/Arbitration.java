@@ -9,10 +9,12 @@ import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.arbiter.RecordClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -31,10 +33,11 @@ public final class Arbitration {
     /**
      * Contains the settings of automatic failover.
      *
+     * @param name      a hash of the record's key, not 0. Sites compare it.
      * @param minimum   size of an in-sync set that acknowledges.
      * @param silenceNs after which a site counts as lost.
      */
-    public record Settings(Arbiter arbiter, int minimum, long silenceNs) {}
+    public record Settings(Arbiter arbiter, int name, int minimum, long silenceNs) {}
 
     @FunctionalInterface
     private interface Step {
@@ -45,6 +48,7 @@ public final class Arbitration {
 
     private final Site site;
     private final RecordClient client;
+    private final Catalog catalog;
     private final Gathering gathering = new Gathering();
     private long turnNs;
 
@@ -57,6 +61,7 @@ public final class Arbitration {
     Arbitration(final Site site, final Settings settings) {
         this.site = site;
         this.settings = settings;
+        catalog = new Catalog(site);
         client = new RecordClient(settings.arbiter(), site.env.clock(), site.env.turns()::wake);
         turnNs = site.env.clock().nanoTime() - TURN_NS;
     }
@@ -69,6 +74,10 @@ public final class Arbitration {
     /** Returns whether this site may create a stream: it is the owner, and the record does not know the stream. */
     boolean mayCreate(final String name) {
         return isOwner && !client.record().rows().containsKey(name);
+    }
+
+    boolean isDeleted(final UUID streamId) {
+        return client.record() != null && client.record().deleted().contains(streamId);
     }
 
     /** Returns whether this site is the owner of a record that has streams. */
@@ -112,13 +121,13 @@ public final class Arbitration {
         turnNs = nowNs;
         final ArbiterRecord record = client.record();
         final Map<String, Row> rows = record == null ? Map.of() : record.rows();
-        forEachSeat((stream, seat) -> seat.observe(rows.get(stream.name), nowNs));
+        forEachSeat((stream, seat) -> seat.observe(isDeleted(seat.streamId()) ? null : rows.get(stream.name), nowNs));
         isOwner = record != null && (rows.isEmpty() || seats().stream().anyMatch(seat -> seat.tag() == record.owner()));
         updateProblem();
         final boolean isConfirmed = answer == RecordClient.Answer.CONFIRMED;
         forEachSeat((_, seat) -> seat.store(isConfirmed, health(seat)));
         if (record != null) {
-            site.adopt(rows.keySet(), nowNs);
+            catalog.follow(record, nowNs);
             if (isOwner && client.problem().isEmpty()) {
                 forEachSeat((_, seat) -> seat.invite());
             }
@@ -142,10 +151,10 @@ public final class Arbitration {
     private Members.Health health(final Seat seat) {
         final ArbiterRecord record = client.record();
         return new Members.Health(
-                record == null ? seat.wasMember() : seat.isMember(),
+                record == null ? seat.health().isMember() : seat.isMember(),
                 !problem.isEmpty() && seat.leads() && seat.hearsNoMember(),
                 record != null && record.isPaused(),
-                record != null && !record.rows().isEmpty() && seat.isForgotten(),
+                record == null ? seat.health().isDeleted() : isDeleted(seat.streamId()),
                 problem);
     }
 
@@ -195,9 +204,18 @@ public final class Arbitration {
         final boolean owns =
                 isOwner || !seized.isEmpty() || site.streams().stream().anyMatch(stream -> claims(stream, isAbandoned));
         final Map<String, Row> rows = new HashMap<>(record.rows());
+        final List<UUID> deleted = new ArrayList<>(record.deleted());
         forEachSeat((stream, seat) -> {
-            final Row row = seat.propose(owns);
-            rows.compute(stream.name, (_, _) -> row);
+            if (isDeleted(seat.streamId())) { // its name can belong to a new stream
+                return;
+            }
+            if (owns && seat.leads() && stream.allows(Order.DELETE)) {
+                rows.remove(stream.name);
+                deleted.add(seat.streamId());
+            } else {
+                final Row row = seat.propose(owns);
+                rows.compute(stream.name, (_, _) -> row);
+            }
         });
         rows.putAll(seized);
         final long owner = !owns
@@ -212,11 +230,12 @@ public final class Arbitration {
                 && ((fault.isEmpty() && client.writtenNs() >= settings.silenceNs() / RENEWALS_PER_SILENCE)
                         || seats().stream().anyMatch(Seat::awaitsFormerMember));
         final boolean isChanged = owner != record.owner()
+                || !deleted.equals(record.deleted())
                 || !rows.keySet().equals(record.rows().keySet())
                 || rows.entrySet().stream()
                         .anyMatch(row -> row.getValue().generation()
                                 != record.rows().get(row.getKey()).generation());
-        return isChanged || renews ? new ArbiterRecord(owner, record.isPaused(), rows) : null;
+        return isChanged || renews ? new ArbiterRecord(owner, record.isPaused(), rows, deleted) : null;
     }
 
     /** A site becomes the owner if the operator has moved a stream to it, or if it leads one and no site renews the record. */
@@ -272,8 +291,12 @@ public final class Arbitration {
                             (_, row) -> row.original() == tag || !row.members().contains(tag)
                                     ? row
                                     : new Row(row.generation() + 1, row.epochId(), row.position(), row.without(tag))));
-                    return new ArbiterRecord(record.owner(), record.isPaused(), rows);
+                    return new ArbiterRecord(record.owner(), record.isPaused(), rows, record.deleted());
                 });
+    }
+
+    void close() {
+        catalog.close();
     }
 
     void onClosed(final SiteStream stream) {

@@ -53,16 +53,27 @@ public final class Deletion {
         }
     }
 
-    /** Returns the order that must succeed before {@link #begin}, and stay open until then; or null if the stream has no arbiter. */
-    public OrderWait newOrder() throws IOException {
+    /**
+     * Returns whether {@link Order#DELETE} must succeed before {@link #begin}, and stay open until then. All sites then delete the stream.
+     *
+     * @throws StoreException if only another site can give that order.
+     */
+    public boolean needsArbiter() throws IOException {
         final SiteState state = StateFiles.read(directory);
-        return state == null || state.members == null ? null : new OrderWait(directory, Order.DELETE, clock);
+        if (state == null || state.members == null || state.isDeleted()) {
+            return false;
+        }
+        if (!state.role().leads() && state.members.generation() > 0) {
+            throw new StoreException(
+                    directory, "has an arbiter, so delete it at its original. The other sites then follow");
+        }
+        return state.role().leads();
     }
 
     /** Takes the stream from the site, durably. */
     public void begin() throws IOException {
         if (Files.exists(directory)) {
-            removeHidden();
+            removeFiles();
             Files.move(directory, hidden, StandardCopyOption.ATOMIC_MOVE);
             StoreFiles.PLAIN.forceDirectory(hidden.getParent());
         }
@@ -83,7 +94,7 @@ public final class Deletion {
         if (nowNs - quietNs < 0) {
             return false;
         }
-        removeHidden();
+        removeFiles();
         if (Files.exists(directory)) {
             throw new StoreException(
                     directory,
@@ -92,7 +103,7 @@ public final class Deletion {
         return true;
     }
 
-    private void removeHidden() throws IOException {
+    void removeFiles() throws IOException {
         if (Files.exists(hidden, LinkOption.NOFOLLOW_LINKS)) {
             try (Stream<Path> paths = Files.walk(hidden)) {
                 for (final Path path : paths.sorted(Comparator.reverseOrder()).toList()) {

@@ -206,7 +206,10 @@ final class Following {
         // An original does not skip its own frames.
         final long keptFrom = copy.heals() ? -1 : copy.keptFrom();
         refusals.put(followed, new Refusal(lineageOf(followed), nowNs + RETRY_NS, end(), keptFrom));
-        if (keptFrom < 0 || !restarts()) {
+        if (copy.needsRewind() && stream.site.arbitration != null) {
+            stream.logOnce("this site has other frames than " + followed.name()
+                    + ", and rewinds when the arbiter names that site's epoch");
+        } else if (keptFrom < 0 || !restarts()) {
             stream.logOnce(copy.finalFailure().getMessage());
         } else {
             stream.ask(nowNs);

@@ -2,6 +2,7 @@ package io.venation.link.internal.site;
 
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.Alert;
 import io.venation.link.internal.peer.Peer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -88,7 +89,7 @@ final class MemberWatch {
                 && !entry.isSource()
                 && entry.isIn(control.state().epoch().id())
                 && entry.first() <= control.first()
-                && entry.alert() == null
+                && (entry.alert() == null || entry.alert() == Alert.OTHER_ARBITER)
                 && peer.mayPromote()) {
             candidates.add(entry.directoryTag());
         }

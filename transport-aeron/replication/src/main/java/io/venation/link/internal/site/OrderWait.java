@@ -6,7 +6,6 @@ import io.venation.journal.JournalDirectory;
 import io.venation.journal.JournalGap;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
-import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.store.StoreException;
@@ -113,8 +112,7 @@ public final class OrderWait implements AutoCloseable {
         }
         control.requireInPlace();
         if (order == Order.DELETE) {
-            final Members members = control.state().members;
-            return members == null || members.generation() == 0 ? "the arbiter does not know the stream" : null;
+            return control.state().isDeleted() ? "the arbiter has recorded the deletion" : null;
         }
         if (order == Order.RESTART) {
             return JournalGap.list(directory).stream()
@@ -140,14 +138,14 @@ public final class OrderWait implements AutoCloseable {
                         .collect(Collectors.joining(". "));
         return switch (order) {
             case CREATE ->
-                "is not created, because a peer has not answered that it lacks the stream. Each peer must run, must give this site the permission to read the stream, and must not create it too. With an arbiter, the original needs the directory";
+                "is not created, because a peer has not answered that it lacks the stream. Each peer must run, must give this site the permission to read the stream, and must not create it too. With an arbiter, run the command at the original. `venation link delete` removes the empty directory";
             case REWIND ->
                 "has not been rewound"
                         + (alerts.isEmpty()
                                 ? ", because no peer with a later epoch is connected"
                                 : " yet. A rewind that has begun still finishes. " + alerts);
             case DELETE ->
-                "is not deleted, because the arbiter still knows the stream. Delete it at the original first, while the arbiter runs";
+                "is not deleted, because the arbiter has not confirmed it. A late request can still delete the stream";
             case RESTART ->
                 "has not been restarted"
                         + (alerts.isEmpty() ? ", because no peer has deleted its next frames" : " yet. " + alerts);

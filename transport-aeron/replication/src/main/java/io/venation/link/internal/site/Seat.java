@@ -90,19 +90,13 @@ final class Seat {
         return isCurrent() && row.members().contains(tag);
     }
 
-    /** Returns whether the record has had this stream, and lacks it now. An original that can still record it again does not count. */
-    boolean isForgotten() {
-        return row == null && members().generation() > 0 && !(leads() && hasPeerWithStream());
+    UUID streamId() {
+        return control.header().streamId();
     }
 
-    private boolean hasPeerWithStream() {
-        return stream.site.links.stream()
-                .map(stream::reportOf)
-                .anyMatch(report -> report == null || report.kind() != Report.Kind.NOTHING);
-    }
-
-    boolean wasMember() {
-        return members().health().isMember();
+    /** Returns the stored value. */
+    Members.Health health() {
+        return members().health();
     }
 
     /** Returns whether this site leads the stream as recorded, or only needs a further step for that. */
@@ -112,7 +106,11 @@ final class Seat {
 
     /** Returns whether this original may renew a record that no other site renews. */
     boolean claimsAbandoned() {
-        return isRecorded() || (leads() && !isCurrent() && (isUndisputed() || Watermark.isAlone(control.state())));
+        return isRecorded()
+                || (leads()
+                        && !isCurrent()
+                        && !health().isDeleted()
+                        && (isUndisputed() || Watermark.isAlone(control.state())));
     }
 
     /** Returns whether a lineage has the recorded epoch, and this journal does not. The site then gives up its own frames for it. */
@@ -199,12 +197,11 @@ final class Seat {
         final SiteState state = control.state();
         final Members known =
                 members().directory() == tag ? members() : members().unrecorded();
-        final boolean isDeleted =
-                row == null && stream.allows(Order.DELETE) && (isConfirmed || !leads() || health.isDeleted());
-        final Members set = isDeleted ? known.withSet(0, List.of()) : leads() ? setOf(known, isConfirmed) : known;
+        final Members set =
+                health.isDeleted() ? known.withSet(0, known.awaited()) : leads() ? setOf(known, isConfirmed) : known;
         final Members next = new Members(
                 tag,
-                isDeleted ? 0 : Math.max(known.generation(), row == null ? 0 : row.generation()),
+                Math.max(known.generation(), row == null ? 0 : row.generation()),
                 set.size(),
                 set.awaited(),
                 settings.minimum(),
@@ -306,13 +303,18 @@ final class Seat {
         if (!leads() || tag == 0) {
             return row;
         }
-        if (stream.allows(Order.DELETE)) {
-            return isOwner ? null : row;
-        }
         final SiteState state = control.state();
         final boolean isForced = Watermark.isAlone(state);
         if (!isCurrent()) {
-            return (isForced || isUndisputed()) && stream.served.isInPlace() ? alone() : row;
+            return (isForced
+                                    || isUndisputed()
+                                    || (isOwner
+                                            && row == null
+                                            && members().generation() == 0
+                                            && stream.hasCreated(streamId())))
+                            && stream.served.isInPlace()
+                    ? alone()
+                    : row;
         }
         if (succeeds()) {
             return isForced || !isOrderly(state.lineage) ? alone() : successor(state);
@@ -388,10 +390,8 @@ final class Seat {
     private boolean isUndisputed() {
         final SiteState state = control.state();
         return stream.site.links.stream().map(stream::reportOf).allMatch(report -> {
-            if (report == null || report.journal() == null) { // a peer that lacks a known stream can have deleted it
-                return report != null
-                        && report.kind() != Report.Kind.UNKNOWN
-                        && members().generation() == 0;
+            if (report == null || report.journal() == null) {
+                return report != null && report.kind() != Report.Kind.UNKNOWN;
             }
             final Report.Journal other = report.journal();
             return switch (state.lineage.relationOf(other.lineage())) {

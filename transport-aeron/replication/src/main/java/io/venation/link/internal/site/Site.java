@@ -1,10 +1,8 @@
 package io.venation.link.internal.site;
 
-import io.venation.frame.PrintableText;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.link.internal.Environment;
-import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.sink.Sink;
 import io.venation.link.internal.source.Source;
 import io.venation.link.internal.wire.Channel;
@@ -15,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,8 +30,6 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     private static final long DECISION_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int FAULT_LIMIT = 10;
     private static final long LISTING_NS = TimeUnit.SECONDS.toNanos(1);
-
-    private static final long ADOPTION_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** Lists the directories of the streams. The site calls it every second. */
     @FunctionalInterface
@@ -100,8 +95,6 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     final Set<ReportExchange> exchanges = new LinkedHashSet<>();
 
     private final Map<String, SiteStream> streams = new LinkedHashMap<>();
-    /** By each recorded stream that this site lacks: when it has last tried to add it. */
-    private final Map<String, Long> adoptedNs = new HashMap<>();
 
     private volatile List<String> names = List.of();
     private long version;
@@ -140,7 +133,8 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
         return source;
     }
 
-    private void list(final long nowNs) throws IOException {
+    /** Opens and closes streams, so that they are the listed ones. */
+    void list(final long nowNs) throws IOException {
         listedNs = nowNs;
         faultCount = 0;
         final List<Path> directories = options.directories().list();
@@ -202,36 +196,6 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
 
     Collection<SiteStream> streams() {
         return streams.values();
-    }
-
-    /** Adds the streams that other sites have, and this one lacks. */
-    void adopt(final Set<String> recorded, final long nowNs) {
-        adoptedNs.keySet().removeIf(name -> streams.containsKey(name) || !recorded.contains(name));
-        for (final String name : recorded) {
-            final Long lastNs = adoptedNs.get(name);
-            if (!streams.containsKey(name) && (lastNs == null || nowNs - lastNs >= ADOPTION_NS)) {
-                adoptedNs.put(name, nowNs);
-                final String problem = tryAdd(name, nowNs);
-                if (lastNs == null && !streams.containsKey(name)) {
-                    options.log()
-                            .accept(PrintableText.of(
-                                    "this site cannot take over until it has the stream " + name + problem));
-                }
-            }
-        }
-    }
-
-    /** Returns the error after a colon, or an empty text. */
-    private String tryAdd(final String name, final long nowNs) {
-        try {
-            if (JournalSearch.isStreamName(name)) {
-                options.directories().add(name);
-            }
-            list(nowNs);
-            return "";
-        } catch (final IOException | IllegalArgumentException e) {
-            return ": " + e.getMessage();
-        }
     }
 
     /** Leaves the in-sync sets of a running original. Call it before the close, and wait a short time for the result. */
@@ -314,6 +278,9 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     public void close() {
         CloseHelper.quietCloseAll(streams.values());
         streams.clear();
+        if (arbitration != null) {
+            arbitration.close();
+        }
         links.forEach(link -> link.sink().close());
         source.close();
     }

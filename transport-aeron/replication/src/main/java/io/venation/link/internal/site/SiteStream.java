@@ -7,6 +7,7 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.PeerStatus;
+import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.Role;
@@ -72,6 +73,9 @@ final class SiteStream implements AutoCloseable {
     /** When this site has last had a journal, or has begun to run the stream. */
     private long openNs;
 
+    /** Of the stream that this object has created, or null. */
+    private UUID createdId;
+
     private Report report;
     private Question question = Question.NONE;
     private SiteState decided;
@@ -90,6 +94,10 @@ final class SiteStream implements AutoCloseable {
         report = Report.of(site.options.name(), Report.Kind.UNKNOWN);
         wake();
         openNs = dueNs;
+    }
+
+    boolean hasCreated(final UUID streamId) {
+        return streamId.equals(createdId);
     }
 
     Seat seat() {
@@ -151,12 +159,9 @@ final class SiteStream implements AutoCloseable {
             } else if (!claim()) {
                 following.stop();
             } else if (following.link() == null && isCreationWanted() && mayCreate()) {
-                FrameJournal.create(
-                                directory,
-                                Originals.newHeader(site.options.segmentFrames()),
-                                site.env.kernels(),
-                                site.env.epochClock(),
-                                false)
+                final SegmentHeader header = Originals.newHeader(site.options.segmentFrames());
+                createdId = header.streamId();
+                FrameJournal.create(directory, header, site.env.kernels(), site.env.epochClock(), false)
                         .close();
                 log("created the stream, because no peer has it");
                 open();
@@ -251,7 +256,9 @@ final class SiteStream implements AutoCloseable {
     private boolean mayCreate() {
         for (final Site.Link link : site.links) {
             final Report answer = reportOf(link);
-            if (answer == null || (answer.kind() != Report.Kind.NOTHING && !yieldsCreation(answer))) {
+            // The record of an arbiter lists all streams, so its owner need not wait for a peer.
+            final boolean isOwner = site.arbitration != null && site.arbitration.ownsStreams();
+            if (answer == null ? !isOwner : answer.kind() != Report.Kind.NOTHING && !yieldsCreation(answer)) {
                 if (answer == null || answer.kind() != Report.Kind.JOURNAL) {
                     logOnce("--create waits, because " + link.name()
                             + (answer == null
@@ -265,7 +272,7 @@ final class SiteStream implements AutoCloseable {
             }
         }
         return site.exchanges.stream()
-                .map(exchange -> exchange.received(name))
+                .map(this::reportOf)
                 .allMatch(other -> other == null || other.kind() != Report.Kind.JOURNAL);
     }
 
@@ -282,7 +289,18 @@ final class SiteStream implements AutoCloseable {
 
     Report reportOf(final Site.Link link) {
         final ReportExchange exchange = link.sink().reports();
-        return exchange == null ? null : exchange.received(name);
+        return exchange == null ? null : reportOf(exchange);
+    }
+
+    /** A peer that still has a deleted stream of this name counts as empty. */
+    private Report reportOf(final ReportExchange exchange) {
+        final Report other = exchange.received(name);
+        return other != null
+                        && other.journal() != null
+                        && site.arbitration != null
+                        && site.arbitration.isDeleted(other.journal().streamId())
+                ? Report.of(other.site(), Report.Kind.NOTHING)
+                : other;
     }
 
     private void takeRole(final long nowNs) throws IOException {
@@ -352,7 +370,7 @@ final class SiteStream implements AutoCloseable {
         final List<Heard> heard = new ArrayList<>();
         final Map<UUID, String> names = new HashMap<>();
         for (final ReportExchange exchange : List.copyOf(site.exchanges).reversed()) {
-            final Report other = exchange.received(name);
+            final Report other = reportOf(exchange);
             if (other == null || other.journal() == null) {
                 continue;
             }
@@ -372,6 +390,7 @@ final class SiteStream implements AutoCloseable {
             final Report other = each.report();
             final Peer peer = each.peer();
             peer.onReport(other.journal(), each.via().dialect());
+            compareArbiters(peer, other);
             final PeerStatus entry = peer.entry();
             if (served.control.state().role() instanceof Role.Copy
                     && !entry.isSource()
@@ -383,6 +402,18 @@ final class SiteStream implements AutoCloseable {
             }
         }
         return heard;
+    }
+
+    private int arbiterName() {
+        return site.arbitration == null ? 0 : site.arbitration.settings.name();
+    }
+
+    private void compareArbiters(final Peer peer, final Report other) {
+        if (other.inquiry().arbiter() == arbiterName()) {
+            peer.clear(Alert.OTHER_ARBITER);
+        } else if (peer.entry().alert() == null && other.journal().lineage().equals(served.control.state().lineage)) {
+            peer.alert(Alert.OTHER_ARBITER);
+        }
     }
 
     /** Two copies follow each other only if neither reaches an original. */
@@ -448,7 +479,7 @@ final class SiteStream implements AutoCloseable {
                 succession.request(),
                 handover.refused(),
                 handover.refusal(),
-                new Report.Inquiry(question.id(), answered, fault));
+                new Report.Inquiry(question.id(), answered, fault, arbiterName()));
         if (!next.equals(report)) {
             report = next;
             site.onChange();

@@ -149,7 +149,8 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
                                 heard.stream()
                                         .map(other -> other.inquiry().question())
                                         .toList(),
-                                ""));
+                                "",
+                                0));
             }
         } catch (final IOException e) {
             stream.report(e);

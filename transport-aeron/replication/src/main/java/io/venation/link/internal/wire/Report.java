@@ -42,11 +42,12 @@ public record Report(
      *
      * @param question a random number, new for each promotion and before each gap; 0 before the first.
      * @param answered the questions that this site had received when it made the report.
-     * @param fault    the error that has ended its last decision, or an empty text.
+     * @param fault    the error that has ended its last decision, or why it cannot continue as the original; otherwise an empty text.
+     * @param arbiter  a hash of the key at its arbiter, or 0 without one.
      */
-    public record Inquiry(long question, List<Long> answered, String fault) {
+    public record Inquiry(long question, List<Long> answered, String fault, int arbiter) {
         private static final int FAULT_LIMIT = 200;
-        static final Inquiry NONE = new Inquiry(0, List.of(), "");
+        static final Inquiry NONE = new Inquiry(0, List.of(), "", 0);
 
         public Inquiry {
             answered = answered.stream()
@@ -64,6 +65,7 @@ public record Report(
                 out.writeLong(id);
             }
             out.writeUTF(fault);
+            out.writeInt(arbiter);
         }
 
         private static Inquiry read(final DataInput in) throws IOException {
@@ -72,7 +74,7 @@ public record Report(
             for (int count = in.readUnsignedByte(); count > 0; count--) {
                 answered.add(in.readLong());
             }
-            return new Inquiry(question, answered, in.readUTF());
+            return new Inquiry(question, answered, in.readUTF(), in.readInt());
         }
     }
 

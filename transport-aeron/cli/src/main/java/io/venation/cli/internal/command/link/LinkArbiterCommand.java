@@ -63,7 +63,8 @@ public final class LinkArbiterCommand extends StorageCommand {
         if (record.rows().isEmpty() && pauses) { // a wrong path must not look like a pause
             throw new IllegalStateException("it records no stream. Check the path of the URL");
         }
-        return new ArbiterRecord(record.owner(), pauses || (record.isPaused() && !resumes), record.rows());
+        return new ArbiterRecord(
+                record.owner(), pauses || (record.isPaused() && !resumes), record.rows(), record.deleted());
     }
 
     private void print(final ArbiterRecord record) {

@@ -9,6 +9,7 @@ import io.venation.cli.internal.process.Terminal;
 import io.venation.frame.PrintableText;
 import io.venation.link.LinkSource;
 import io.venation.link.internal.site.Deletion;
+import io.venation.link.internal.site.Order;
 import io.venation.link.internal.site.OrderWait;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description =
-                "Delete a stream at this site, with its consumers and tails. `link run --all-in` can keep running. The other sites keep the stream.",
+                "Delete a stream at this site, with its consumers and tails. `link run --all-in` can keep running. The other sites keep the stream, unless they have an arbiter.",
         footer = {"", "Example:", "  venation link delete /srv/streams/prices"})
 public final class LinkDeleteCommand extends StorageCommand {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -37,13 +38,16 @@ public final class LinkDeleteCommand extends StorageCommand {
     @Override
     protected int run() throws IOException {
         final Deletion deletion = new Deletion(directory, SystemNanoClock.INSTANCE);
+        final boolean reachesAllSites = deletion.needsArbiter();
         final String name = LinkSource.streamName(directory);
-        final String question = "Delete all messages of " + PrintableText.of(name) + " at this site? [y/N] ";
+        final String question = "Delete all messages of " + PrintableText.of(name)
+                + (reachesAllSites ? " at all sites" : " at this site") + "? [y/N] ";
         if (!yes && !Terminal.confirms(console(), question)) {
             throw new CommandFailure("nothing was deleted. To delete the stream without a question: add --yes");
         }
         Signals.defer();
-        try (OrderWait order = deletion.newOrder()) {
+        try (OrderWait order =
+                reachesAllSites ? new OrderWait(directory, Order.DELETE, SystemNanoClock.INSTANCE) : null) {
             while (order != null && order.poll() == null) {
                 pause();
             }
@@ -52,7 +56,11 @@ public final class LinkDeleteCommand extends StorageCommand {
         while (!deletion.tryFinish()) {
             pause();
         }
-        console().line(json() ? Json.of(Map.of("deleted", name)) : "deleted " + name + " at this site");
+        console()
+                .line(
+                        json()
+                                ? Json.of(Map.of("deleted", name))
+                                : "deleted " + name + (reachesAllSites ? ". The other sites follow" : " at this site"));
         return VenationMain.EXIT_OK;
     }
 

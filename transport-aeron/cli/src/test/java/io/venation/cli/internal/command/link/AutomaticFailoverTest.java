@@ -110,15 +110,21 @@ final class AutomaticFailoverTest {
                         "orders: 2 sites are in sync",
                         arbiter(etcd.url() + etcd.login()).out());
 
-                at("b/prices").out("delete --yes");
-                at("a/prices").out("delete --yes");
+                assertContains("delete it at its original", at("a/prices").error("delete --yes"));
                 a.process().destroyForcibly().waitFor();
             }
+            at("b/prices").out("delete --yes");
             at("b/orders").write(SAFE, "five");
             assertEquals(
                     "orders: only the original is in sync\nautomatic failover is on\n",
                     arbiter(etcd.url() + etcd.login()).out());
             assertFalse(Files.exists(folder.resolve("b/prices")));
+            at("b/prices").out("create");
+            at("b/prices").write(SAFE, "new");
+            try (Forked a = start("a", etcd)) {
+                a.waitFor(() -> a.err().contains("deleted the stream") && leads("b", 2) && isMember("a"));
+                assertEquals("new\n", at("a/prices").out("read"));
+            }
             assertEquals(1, arbiter(etcd.url()).exitCode(), "the JDK does not trust this arbiter");
         }
     }

@@ -1,0 +1,99 @@
+package io.venation.link.internal.site;
+
+import io.venation.frame.PrintableText;
+import io.venation.link.internal.JournalSearch;
+import io.venation.link.internal.Worker;
+import io.venation.link.internal.arbiter.ArbiterRecord;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
+
+/** Gives a site the streams that the arbiter records, and deletes those that it records as deleted. One thread. */
+final class Catalog implements AutoCloseable {
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Site site;
+
+    /** By each recorded stream that this site lacks: when it has last tried to add it. */
+    private final Map<String, Long> addedNs = new HashMap<>();
+
+    /** Removes files, which can take longer than a failover. Null before the first deletion. */
+    private Worker remover;
+
+    Catalog(final Site site) {
+        this.site = site;
+    }
+
+    void follow(final ArbiterRecord record, final long nowNs) {
+        for (final SiteStream stream : List.copyOf(site.streams())) {
+            if (stream.seat() != null
+                    && record.deleted().contains(stream.seat().streamId())
+                    && !stream.allows(Order.DELETE) // that command deletes it
+                    && !site.options.directories().isRequired(stream.directory)) {
+                delete(stream, nowNs);
+            }
+        }
+        addedNs.keySet()
+                .removeIf(name -> site.names().contains(name) || !record.rows().containsKey(name));
+        if (site.names().size() == record.rows().size()
+                && record.rows().keySet().containsAll(site.names())) {
+            return;
+        }
+        for (final String name : record.rows().keySet()) {
+            final Long lastNs = addedNs.get(name);
+            if (!site.names().contains(name) && (lastNs == null || nowNs - lastNs >= RETRY_NS)) {
+                addedNs.put(name, nowNs);
+                final String problem = tryAdd(name, nowNs);
+                if (lastNs == null && !site.names().contains(name)) {
+                    site.options
+                            .log()
+                            .accept(PrintableText.of(
+                                    "this site cannot take over until it has the stream " + name + problem));
+                }
+            }
+        }
+    }
+
+    /** Returns the error after a colon, or an empty text. */
+    private String tryAdd(final String name, final long nowNs) {
+        try {
+            if (JournalSearch.isStreamName(name)) {
+                site.options.directories().add(name);
+            }
+            site.list(nowNs);
+            return "";
+        } catch (final IOException | IllegalArgumentException e) {
+            return ": " + e.getMessage();
+        }
+    }
+
+    private void delete(final SiteStream stream, final long nowNs) {
+        try {
+            if (remover != null && remover.oldestTask() != Worker.NO_TASK) { // it can be using the hidden name
+                return;
+            }
+            final Deletion deletion = new Deletion(stream.directory, site.env.clock());
+            deletion.begin();
+            site.list(nowNs);
+            stream.log("deleted the stream, as its original has");
+            remover = remover == null ? site.env.workers().apply("venation-link-delete") : remover;
+            remover.execute(() -> {
+                try {
+                    deletion.removeFiles();
+                } catch (final IOException _) {
+                    // `link delete` finishes it
+                }
+            });
+        } catch (final IOException | IllegalArgumentException e) {
+            stream.logOnce("cannot delete the stream, although its original has: " + e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        CloseHelper.close(remover);
+    }
+}
