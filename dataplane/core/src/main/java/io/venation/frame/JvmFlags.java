@@ -1,11 +1,9 @@
 package io.venation.frame;
 
-import io.venation.internal.MissingFlagsException;
+import io.venation.internal.JdkAccess;
 import java.lang.reflect.Field;
-import java.util.ArrayList;
 import java.util.List;
 import net.openhft.chronicle.core.Jvm;
-import org.agrona.UnsafeApi;
 
 /**
  * Checks the JVM flags that Agrona and Chronicle need. Without them, both libraries fail late and with long stack
@@ -13,8 +11,6 @@ import org.agrona.UnsafeApi;
  * warnings or make kernels faster.
  */
 public final class JvmFlags {
-    private static final Module JDK = Object.class.getModule();
-
     private JvmFlags() {}
 
     /**
@@ -23,7 +19,7 @@ public final class JvmFlags {
      * @throws IllegalStateException if flags are missing. The message is one line with the missing flags.
      */
     public static void require() {
-        refuse(missingForAgrona());
+        JdkAccess.requireForAgrona();
     }
 
     /**
@@ -33,7 +29,7 @@ public final class JvmFlags {
      * @throws IllegalStateException if flags or the library are missing. The message is one line.
      */
     public static void requireForStore() {
-        final List<String> missing = missingForAgrona();
+        final List<String> missing = JdkAccess.missingForAgrona();
         try {
             addMissingForChronicle(missing);
         } catch (final NoClassDefFoundError e) {
@@ -42,20 +38,13 @@ public final class JvmFlags {
                             + " application; io.venation:bom manages its version",
                     e);
         }
-        refuse(missing);
-    }
-
-    private static List<String> missingForAgrona() {
-        final List<String> missing = new ArrayList<>();
-        if (!JDK.isExported("jdk.internal.misc", UnsafeApi.class.getModule())) { // --add-exports is enough too
-            requireOpen("jdk.internal.misc", UnsafeApi.class, missing);
-        }
-        return missing;
+        JdkAccess.refuse(missing);
     }
 
     private static void addMissingForChronicle(final List<String> missing) {
-        requireOpen("sun.nio.ch", Jvm.class, missing);
-        requireOpen("java.lang.reflect", Jvm.class, missing); // with this, Chronicle opens all other members itself
+        JdkAccess.requireOpen("sun.nio.ch", Jvm.class, missing);
+        JdkAccess.requireOpen(
+                "java.lang.reflect", Jvm.class, missing); // with this, Chronicle opens all other members itself
         requireUnsafe(missing);
     }
 
@@ -71,21 +60,5 @@ public final class JvmFlags {
         } catch (final ReflectiveOperationException e) {
             missing.add("--sun-misc-unsafe-memory-access=allow");
         }
-    }
-
-    private static void refuse(final List<String> missing) {
-        if (!missing.isEmpty()) {
-            throw new MissingFlagsException(missing);
-        }
-    }
-
-    private static void requireOpen(final String packageName, final Class<?> user, final List<String> missing) {
-        if (!JDK.isOpen(packageName, user.getModule())) {
-            missing.add("--add-opens=java.base/" + packageName + "=" + name(user.getModule()));
-        }
-    }
-
-    private static String name(final Module module) {
-        return module.isNamed() ? module.getName() : "ALL-UNNAMED";
     }
 }

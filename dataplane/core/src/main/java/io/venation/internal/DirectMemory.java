@@ -1,6 +1,5 @@
 package io.venation.internal;
 
-import io.venation.frame.JvmFlags;
 import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
@@ -12,7 +11,7 @@ public final class DirectMemory {
 
     /** Returns zeroed memory that starts at a cache line. Agrona's aligned buffers are slices, which cannot be freed. */
     public static UnsafeBuffer allocate(final int capacity) {
-        JvmFlags.require();
+        JdkAccess.requireForAgrona();
         final ByteBuffer bytes = ByteBuffer.allocateDirect(capacity + BitUtil.CACHE_LINE_LENGTH);
         return new UnsafeBuffer(bytes, (int) -BufferUtil.address(bytes) & (BitUtil.CACHE_LINE_LENGTH - 1), capacity);
     }
