@@ -43,7 +43,7 @@ import org.agrona.concurrent.SystemEpochClock;
  * <p>One thread drives {@link #doWork()}, which can wait for the disk. {@link LinkEnd#site} runs a site on a plane.
  */
 public final class LinkSite implements Agent, AutoCloseable {
-    private static final long LEAVE_MS = 1_000;
+    private static final long LEAVE_MS = 2_000;
 
     /** Lists the directories of the streams. The last part of each is the name of its stream. */
     @FunctionalInterface
@@ -191,12 +191,12 @@ public final class LinkSite implements Agent, AutoCloseable {
             CloseHelper.closeAll(site, arbiter);
             throw e;
         }
-        turns.open(() -> Closing.all(this::leave, server, site, () -> CloseHelper.close(arbiter)));
+        turns.open(() -> Closing.all(server, site, this::leave, () -> CloseHelper.close(arbiter)));
     }
 
     /** If this fails, the original drops this site after its silence. */
     private void leave() {
-        site.leave()
+        site.depart()
                 .handle((_, _) -> null)
                 .completeOnTimeout(null, LEAVE_MS, TimeUnit.MILLISECONDS)
                 .join();

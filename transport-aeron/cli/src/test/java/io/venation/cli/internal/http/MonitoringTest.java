@@ -14,6 +14,8 @@ import io.venation.cli.Json;
 import io.venation.cli.ReleasedList;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.text.NodeStatusText;
+import io.venation.journal.JournalControl;
+import io.venation.journal.internal.Members;
 import io.venation.metrics.Metric;
 import java.io.File;
 import java.io.IOException;
@@ -132,7 +134,11 @@ final class MonitoringTest {
                 "venation_ledger_lag_heights(?s:.*)_waiting_commands 0.0(?s:.*)venation_store_unwritable_shards 0.0");
         scrape("receive", "venation_sessions_total\\{result=\"ok\"} 1.0");
         scrape("serve", "venation_sessions_total\\{result=\"ok\"} 1.0");
-        scrape("source", "venation_link_capacity_bytes_per_second\\{");
+        try (JournalControl control = JournalControl.open(folder.resolve("a"))) {
+            control.update(state -> state.members = Members.NONE.withSet(2, List.of())); // as with an arbiter
+            scrape("source", "venation_link_capacity_bytes_per_second\\{");
+            control.update(state -> state.members = null);
+        }
         scrape("sink", "venation_link_durable_frames_total 1.0");
     }
 

@@ -84,7 +84,7 @@ public record ArbiterRecord(long owner, boolean isPaused, Map<String, Row> rows,
         return bytes;
     }
 
-    /** @throws IOException if the value is damaged, or belongs to another program or a later release. */
+    /** Reads a value, and throws if it is damaged, or belongs to another program or a later release. */
     public static ArbiterRecord decode(final byte[] bytes) throws IOException {
         if (bytes.length == 0) {
             return EMPTY;

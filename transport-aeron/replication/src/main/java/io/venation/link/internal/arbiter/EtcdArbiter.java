@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocketFactory;
 
 /** Keeps the value in one key of etcd, through its JSON gateway. Any thread. */
@@ -100,6 +101,9 @@ public final class EtcdArbiter implements Arbiter {
         calls.execute(() -> {
             try {
                 result.complete(call.run());
+            } catch (final SSLHandshakeException e) {
+                result.completeExceptionally(
+                        new IOException("TLS has failed. Check --arbiter-ca and --arbiter-cert: " + e.getMessage(), e));
             } catch (final IOException | RuntimeException e) {
                 result.completeExceptionally(e);
             }

@@ -4,6 +4,7 @@ import io.venation.link.internal.site.Site;
 import io.venation.link.internal.source.SourceStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Runs what {@code venation link run} runs. */
 final class ServiceProgram extends Program {
@@ -22,6 +23,11 @@ final class ServiceProgram extends Program {
 
     @Override
     void open() throws IOException {
+        own(() -> {
+            if (site != null) {
+                final CompletableFuture<?> _ = site.depart();
+            }
+        });
         site = own(new Site(
                 env,
                 new Site.Options(
@@ -38,7 +44,6 @@ final class ServiceProgram extends Program {
                         .map(peer -> new Site.Peer(
                                 world.hasKeys ? peer.name : peer.address, world.network.dialer(this, peer)))
                         .toList()));
-        own(() -> site.leave());
         world.network.listen(this, site.source()::accept);
     }
 

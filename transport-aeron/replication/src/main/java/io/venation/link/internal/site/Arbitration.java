@@ -50,6 +50,10 @@ public final class Arbitration {
     private final RecordClient client;
     private final Catalog catalog;
     private final Gathering gathering = new Gathering();
+
+    /** By stream: the tag with which this site leaves the set. */
+    private final Map<String, Long> leaving = new HashMap<>();
+
     private long turnNs;
 
     /** Each site is the owner of a record without streams. */
@@ -242,7 +246,9 @@ public final class Arbitration {
     private boolean claims(final SiteStream stream, final boolean isAbandoned) {
         final Seat seat = stream.seat();
         return seat != null
-                && ((seat.succeeds() && !gathering.hasPulled(stream)) || (isAbandoned && seat.claimsAbandoned()));
+                && ((seat.succeeds() && !gathering.hasPulled(stream))
+                        || seat.replacesOlderRow()
+                        || (isAbandoned && seat.claimsAbandoned()));
     }
 
     /** Returns the rows of all streams that this site does not lead, if none has a working original and it may take each over. */
@@ -273,26 +279,31 @@ public final class Arbitration {
         return rows.size() == others.size() ? rows : Map.of();
     }
 
-    /** Takes this site out of the sets of a running original, so that its writers need not wait for it. */
-    CompletableFuture<?> leave() {
+    /** Notes the sets that this site may leave. Call it while the journals are open. */
+    void prepareDeparture() {
         final long nowNs = site.env.clock().nanoTime();
-        final Map<String, Long> tags = new HashMap<>();
         forEachSeat((stream, seat) -> {
             if (seat.mayLeave(nowNs)) {
-                tags.put(stream.name, seat.tag());
+                leaving.put(stream.name, seat.tag());
             }
         });
-        return tags.isEmpty()
+    }
+
+    /** Takes this site out of those sets. Its connections must have ended, because the original would admit it again. */
+    CompletableFuture<?> depart() {
+        return leaving.isEmpty()
                 ? CompletableFuture.completedFuture(null)
-                : RecordClient.change(settings.arbiter(), record -> {
-                    final Map<String, Row> rows = new HashMap<>(record.rows());
-                    tags.forEach((name, tag) -> rows.computeIfPresent(
-                            name,
-                            (_, row) -> row.original() == tag || !row.members().contains(tag)
-                                    ? row
-                                    : new Row(row.generation() + 1, row.epochId(), row.position(), row.without(tag))));
-                    return new ArbiterRecord(record.owner(), record.isPaused(), rows, record.deleted());
-                });
+                : RecordClient.change(settings.arbiter(), this::withoutThisSite);
+    }
+
+    private ArbiterRecord withoutThisSite(final ArbiterRecord record) {
+        final Map<String, Row> rows = new HashMap<>(record.rows());
+        leaving.forEach((name, tag) -> rows.computeIfPresent(
+                name,
+                (_, row) -> row.original() == tag || !row.members().contains(tag)
+                        ? row
+                        : new Row(row.generation() + 1, row.epochId(), row.position(), row.without(tag))));
+        return new ArbiterRecord(record.owner(), record.isPaused(), rows, record.deleted());
     }
 
     void close() {

@@ -33,7 +33,7 @@ public final class Deletion {
     private long startNs;
     private long quietNs;
 
-    /** @throws StoreException unless the directory is that of a stream, or an earlier deletion has not finished. */
+    /** Throws unless the directory is that of a stream, or an earlier deletion has not finished. */
     public Deletion(final Path stream, final NanoClock clock) throws IOException {
         this.clock = clock;
         if (Files.isSymbolicLink(stream)) {

@@ -34,7 +34,7 @@ final class Gathering {
             pulled.remove(stream);
         }
         if (!isOwner
-                || seat.row() == null
+                || !seat.isCurrent()
                 || seat.isNamedOriginal()
                 || seat.leads()
                 || seat.unservedNs(nowNs) >= HEARD_NS) {

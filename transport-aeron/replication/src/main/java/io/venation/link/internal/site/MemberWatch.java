@@ -18,10 +18,16 @@ final class MemberWatch {
     /** A site has nearly caught up if it has the frames that were durable about so long ago. */
     private static final long NEAR_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** The site looks more often than this, unless its thread is stopped. */
+    private static final long ABSENCE_NS = TimeUnit.SECONDS.toNanos(1);
+
     private static final class Signs {
         long heardMs = -1;
         long heardNs;
+        /** -1 without an entry, for example after {@code link forget}. */
         long confirmed;
+
+        boolean isBarred;
         /** When it has last confirmed frames, or has answered while none were waiting. */
         long progressNs;
 
@@ -50,6 +56,14 @@ final class MemberWatch {
 
     /** Reads the control file. The awaited sites are watched even without an entry. */
     void observe(final JournalControl control, final List<Peer> peers, final List<Long> awaited, final long timeNs) {
+        final long absentNs = timeNs - nowNs - ABSENCE_NS;
+        if (absentNs > 0) { // this process was suspended, which is no fault of its disk or its peers
+            diskNs += absentNs;
+            for (final Signs signs : sites.values()) {
+                signs.heardNs += absentNs;
+                signs.progressNs += absentNs;
+            }
+        }
         nowNs = timeNs;
         if (durable != control.durable() || durable >= control.written()) {
             durable = control.durable();
@@ -70,7 +84,7 @@ final class MemberWatch {
             }
         }
         sites.keySet().removeIf(tag -> !present.contains(tag) && !awaited.contains(tag));
-        awaited.stream().filter(tag -> !present.contains(tag)).forEach(tag -> signsOf(tag).confirmed = 0);
+        awaited.stream().filter(tag -> !present.contains(tag)).forEach(tag -> signsOf(tag).confirmed = -1);
     }
 
     private void observe(final Peer peer, final Signs signs, final JournalControl control) {
@@ -83,6 +97,7 @@ final class MemberWatch {
         signs.heardNs = isHeard ? nowNs : signs.heardNs;
         signs.heardMs = entry.heardMs();
         signs.confirmed = confirmed;
+        signs.isBarred = !peer.mayPromote();
         if (nowNs - signs.progressNs < RECENT_NS
                 && confirmed >= nearEnd
                 && entry.isStreaming()
@@ -90,7 +105,7 @@ final class MemberWatch {
                 && entry.isIn(control.state().epoch().id())
                 && entry.first() <= control.first()
                 && (entry.alert() == null || entry.alert() == Alert.OTHER_ARBITER)
-                && peer.mayPromote()) {
+                && !signs.isBarred) {
             candidates.add(entry.directoryTag());
         }
     }
@@ -113,6 +128,11 @@ final class MemberWatch {
     long stalledNs(final long tag) {
         final Signs signs = signsOf(tag);
         return signs.confirmed >= durable ? 0 : nowNs - signs.progressNs;
+    }
+
+    /** Returns whether a site lacks the permission to take over. */
+    boolean isBarred(final long tag) {
+        return signsOf(tag).isBarred;
     }
 
     /** Returns for how long written frames have not become durable here. */

@@ -41,7 +41,7 @@ public final class OrderWait implements AutoCloseable {
 
     private StoreLock lock;
 
-    /** @throws StoreException if the directory does not suit the order. */
+    /** Throws if the directory does not suit the order. */
     public OrderWait(final Path directory, final Order order, final NanoClock clock) throws IOException {
         this.directory = directory;
         this.order = order;

@@ -72,7 +72,7 @@ final class Seat {
     }
 
     /** Returns whether the row exists, and is not older than one that this site has seen. */
-    private boolean isCurrent() {
+    boolean isCurrent() {
         return row != null && row.generation() >= members().generation();
     }
 
@@ -102,6 +102,10 @@ final class Seat {
     /** Returns whether this site leads the stream as recorded, or only needs a further step for that. */
     boolean hasOrGetsRow() {
         return isRecorded() || succeeds() || (isNamedOriginal() && isNew(row.epochId()));
+    }
+
+    boolean replacesOlderRow() {
+        return row != null && !isCurrent() && claimsAbandoned();
     }
 
     /** Returns whether this original may renew a record that no other site renews. */
@@ -360,7 +364,8 @@ final class Seat {
             }
         });
         for (final long member : row.without(tag)) { // below the minimum, the member is worth more as a successor
-            if (watch.stalledNs(member) >= settings.silenceNs() && members.size() > settings.minimum()) {
+            if ((watch.stalledNs(member) >= settings.silenceNs() || watch.isBarred(member))
+                    && members.size() > settings.minimum()) {
                 members.remove(Long.valueOf(member));
             }
         }

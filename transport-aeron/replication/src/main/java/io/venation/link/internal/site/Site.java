@@ -198,9 +198,9 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
         return streams.values();
     }
 
-    /** Leaves the in-sync sets of a running original. Call it before the close, and wait a short time for the result. */
-    public CompletableFuture<?> leave() {
-        return arbitration == null ? CompletableFuture.completedFuture(null) : arbitration.leave();
+    /** Leaves the in-sync sets of a running original, so that its writers need not wait. Call it after the close. */
+    public CompletableFuture<?> depart() {
+        return arbitration == null ? CompletableFuture.completedFuture(null) : arbitration.depart();
     }
 
     /** Returns the event for a peer that is this site. All sites can then have the same list of peers. */
@@ -276,11 +276,12 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     /** Ends the connections to the peers, and releases the journals. Close the connections from the peers first. */
     @Override
     public void close() {
-        CloseHelper.quietCloseAll(streams.values());
-        streams.clear();
         if (arbitration != null) {
+            arbitration.prepareDeparture();
             arbitration.close();
         }
+        CloseHelper.quietCloseAll(streams.values());
+        streams.clear();
         links.forEach(link -> link.sink().close());
         source.close();
     }

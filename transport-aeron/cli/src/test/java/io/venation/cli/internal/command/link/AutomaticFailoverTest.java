@@ -38,14 +38,16 @@ final class AutomaticFailoverTest {
     }
 
     private Forked start(final String site, final Etcd etcd) throws Exception {
+        return start(site, " --arbiter " + etcd.url() + etcd.login());
+    }
+
+    private Forked start(final String site, final String options) throws Exception {
+        final String peer = addresses.get(site.equals("a") ? "b" : "a");
         return Forked.start(
                 List.of(),
                 Map.of(),
                 ("link run --all-in " + Files.createDirectories(folder.resolve(site)) + " --listen "
-                                + addresses.get(site)
-                                + " --peer " + addresses.get(site.equals("a") ? "b" : "a") + " --page 0 --arbiter "
-                                + etcd.url()
-                                + etcd.login())
+                                + addresses.get(site) + " --peer " + peer + " --page 0" + options)
                         .split(" "));
     }
 
@@ -161,6 +163,26 @@ final class AutomaticFailoverTest {
                 at("b").out("promote --force");
                 write("b", "three");
                 assertEquals("one\nthree\n", at("b/orders").out("read"));
+            }
+        }
+    }
+
+    @Test
+    void shouldGatherExistingStreamsAndNameASiteWithoutTheArbiter() throws Exception {
+        at("a/orders").write("write --lines", "one");
+        at("b/prices").write("write --lines", "one");
+        Files.createDirectory(folder.resolve("a/prices"));
+        Files.createDirectory(folder.resolve("b/orders"));
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false);
+                Forked a = start("a", etcd)) {
+            try (Forked _ = start("b", "")) {
+                a.waitFor(() -> at("a/orders").out("status").contains("does not have the same arbiter"));
+            }
+            try (Forked b = start("b", etcd)) {
+                b.waitFor(() -> leads("a", 2) || leads("b", 2));
+                write(leads("a", 2) ? "a" : "b", "two");
+                STREAMS.forEach(
+                        name -> assertEquals("one\ntwo\n", at("a/" + name).out("read")));
             }
         }
     }

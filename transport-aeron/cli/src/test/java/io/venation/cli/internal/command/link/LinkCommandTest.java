@@ -170,7 +170,10 @@ final class LinkCommandTest {
                 link("read", journal()));
         Files.writeString(Files.createDirectory(folder.resolve("other")).resolve("file"), "text");
         assertFails(1, "is not empty", link("write", folder.resolve("other").toString()));
-        assertFails(2, "must be written, durable or replicated=K", link("write", journal(), "--acknowledge", "sent"));
+        assertFails(
+                2,
+                "must be written, durable, in-sync or replicated=K",
+                link("write", journal(), "--acknowledge", "sent"));
         final Path config = folder.resolve("link.properties");
         Files.writeString(config, "keep=7x\nacknowledge=written\nrat=5\njson=yes\n");
         final CommandRun wrong = link("write", journal(), "--config", config.toString());
