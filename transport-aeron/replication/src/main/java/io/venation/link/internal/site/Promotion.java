@@ -232,6 +232,9 @@ public final class Promotion implements AutoCloseable {
     private void request() throws IOException {
         if (lock == null) {
             if (SiteLocks.isHeld(directory, SiteLocks.PROMOTE)) {
+                if (control.state().members != null) { // the site itself moves the streams that follow a promoted one
+                    return;
+                }
                 throw new StoreException(directory, "has a running `venation link promote` already. Wait for it");
             }
             // The site must not see this lock beside the request of a killed command, which can be a forced one.
