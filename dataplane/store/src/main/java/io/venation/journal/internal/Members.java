@@ -58,6 +58,10 @@ public record Members(
         return size >= Math.max(1, minimum);
     }
 
+    boolean needsOnly(final long directoryTag) {
+        return isComplete() && awaited.size() == 1 && awaited.getFirst() == directoryTag;
+    }
+
     /** Returns the end of the frames that each awaited directory has confirmed in the present epoch. Allocates nothing. */
     long confirmed(final JournalView control, final UUID epochId) {
         long end = isComplete() ? Watermark.ALL : 0;

@@ -21,10 +21,12 @@ public final class Watermark {
         return Math.min(durable, limit(control, control.state()));
     }
 
-    /** Returns what a source tells its sinks. If one other site is enough, each sink is that site. */
-    public static long toAnnounce(final JournalView control) {
+    /** Returns what a source tells the sink with a directory. If that sink is the only other site that a frame needs, each durable frame counts there. */
+    public static long toAnnounce(final JournalView control, final long directoryTag) {
         final SiteState state = control.state();
-        return hasOwnSites(state) && state.members == null && state.requiredSites <= 1 ? ALL : limit(control, state);
+        final boolean suffices =
+                state.requiredSites <= 1 && (state.members == null || state.members.needsOnly(directoryTag));
+        return hasOwnSites(state) && suffices ? ALL : limit(control, state);
     }
 
     /**

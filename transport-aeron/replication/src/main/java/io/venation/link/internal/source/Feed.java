@@ -90,7 +90,7 @@ final class Feed {
                 source.pathWatch.path(),
                 event -> stream.report("sink " + peer.name + ": " + event));
         consumers = new ConsumerExchange(lane, ConsumerExchange.Sender.SINK, source.env, control, stream::report);
-        watermark = new WatermarkNews(control);
+        watermark = new WatermarkNews(control, comparison.request.site().tag());
         sender = new JournalSender(lane, comparison, sinkDurable);
     }
 

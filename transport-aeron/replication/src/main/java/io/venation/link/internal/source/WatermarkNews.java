@@ -10,6 +10,7 @@ import io.venation.journal.internal.Watermark;
  */
 final class WatermarkNews {
     private final JournalControl control;
+    private final long sinkTag;
     private boolean isWanted;
     private long announced;
 
@@ -19,19 +20,20 @@ final class WatermarkNews {
     /** When a beat has withdrawn {@link Watermark#ALL}. */
     private long withdrawnNs;
 
-    WatermarkNews(final JournalControl control) {
+    WatermarkNews(final JournalControl control, final long sinkTag) {
         this.control = control;
+        this.sinkTag = sinkTag;
     }
 
     boolean isDue() {
-        return isWanted && Watermark.toAnnounce(control) != announced;
+        return isWanted && Watermark.toAnnounce(control, sinkTag) != announced;
     }
 
     /** Returns the value for a beat. */
     long announce(final long nowNs) {
         final long readable = control.readable(); // first, because a later writer can require more sites
         withdrawnNs = announced == Watermark.ALL ? nowNs : withdrawnNs;
-        announced = Math.min(Watermark.toAnnounce(control), isWanted ? Watermark.ALL : readable);
+        announced = Math.min(Watermark.toAnnounce(control, sinkTag), isWanted ? Watermark.ALL : readable);
         mayCountAll |= announced == Watermark.ALL;
         return announced;
     }
@@ -47,6 +49,6 @@ final class WatermarkNews {
 
     /** Returns whether frames must wait, because the sink would show them to its consumers too early. */
     boolean holdsFrames() {
-        return mayCountAll && Watermark.toAnnounce(control) != Watermark.ALL;
+        return mayCountAll && Watermark.toAnnounce(control, sinkTag) != Watermark.ALL;
     }
 }
