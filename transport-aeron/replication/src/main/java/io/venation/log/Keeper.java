@@ -199,10 +199,13 @@ final class Keeper implements AutoCloseable {
         }
         if (!state.isWritable()) {
             enter(NOT_ORIGINAL);
+        } else if (!state.invitesWriters() && state.members.size() == 0) {
+            enter(UNRECORDED);
+            closeAppender(); // a forced promotion needs the journal
         } else if (appender == null && !openAppender()) {
             return openedNs + CHECK_NS - System.nanoTime();
         } else if (!state.invitesWriters()) {
-            enter(state.members.health().isIsolated() ? ISOLATED : UNRECORDED);
+            enter(ISOLATED);
         } else if (!(phase instanceof Open)) {
             enter(UNCONFIRMED); // first, so that a confirmation wakes this thread
             enter(isConfirmed() ? new Open(appender) : UNCONFIRMED);
@@ -248,7 +251,7 @@ final class Keeper implements AutoCloseable {
         if (phase.equals(NO_WRITER) && System.nanoTime() - openedNs < CHECK_NS) {
             return false;
         }
-        if (phase.equals(NOT_ORIGINAL) || phase.equals(NO_STREAM)) {
+        if (phase.equals(NOT_ORIGINAL) || phase.equals(NO_STREAM) || phase.equals(UNRECORDED)) {
             openedNs = System.nanoTime() - CHECK_NS;
             enter(NO_WRITER);
         }

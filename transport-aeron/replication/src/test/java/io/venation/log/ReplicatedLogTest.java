@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.aeron.FreePort;
 import io.venation.aeron.LatticePlane;
 import io.venation.aeron.internal.idle.LineLoad;
 import io.venation.internal.Timers;
@@ -14,12 +15,14 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.journal.internal.FrameLocation;
 import io.venation.link.Acknowledgement;
+import io.venation.link.Failover;
 import io.venation.link.LinkMessageWriter;
 import io.venation.link.StreamStatus;
 import io.venation.seal.ResultCode;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -192,6 +195,17 @@ final class ReplicatedLogTest extends Sites {
         awaitOriginal(log);
         failure(InDoubtException.class, log.append(bytes("three")));
         assertEquals(List.of("one", "two"), rest(log.read(Position.START)));
+    }
+
+    @Test
+    void shouldReportNoRoleUntilItsArbiterOrTheOperatorNamesIt() throws Exception {
+        prepare();
+        final Failover absent = Failover.of(URI.create("http://" + FreePort.findAddress() + "/shop"), null);
+        final Log log = start(builder("a", "b").failover(absent).timeout(SHORT)).log("orders");
+        assertContains("the arbiter does not name", failure(NotStoredException.class, log.append(bytes("refused"))));
+        assertFalse(log.role().isOriginal());
+        log.continueAlone();
+        assertEquals(2, awaitOriginal(log).position().number());
     }
 
     @Test

@@ -109,7 +109,10 @@ final class Users {
         if (lastWriter != null && (!lastWriter.host.equals(original) || (isOld && lastWriter.result() != null))) {
             lastWriter.stop();
         }
-        if ((lastWriter == null || lastWriter.isEnded()) && original.holdings.reign != null && !original.isLocked()) {
+        if ((lastWriter == null || lastWriter.isEnded())
+                && original.holdings.reign != null
+                && !original.isLocked()
+                && (world.arbiter == null || original.holdings.state.invitesWriters())) {
             final int siteCount = world.isChain && !world.hasService
                     ? 1
                     : world.peers(original).size();
