@@ -415,7 +415,12 @@ final class MonitoringTest {
                         "series",
                         series,
                         "values",
-                        fault != null && series.contains(fault.getFirst()) ? fault.getLast() : value + "+0x30"));
+                        fault != null
+                                        && Pattern.compile("\\b" + Pattern.quote(fault.getFirst()))
+                                                .matcher(series)
+                                                .find()
+                                ? fault.getLast()
+                                : value + "+0x30"));
             }
         });
         return Map.of("interval", "1m", "input_series", all, "promql_expr_test", queries);
