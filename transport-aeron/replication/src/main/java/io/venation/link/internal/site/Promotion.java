@@ -242,7 +242,14 @@ public final class Promotion implements AutoCloseable {
                             || state.request.id().equals(state.epoch().id())
                     ? null
                     : new SiteState.Request(state.request.id(), false, "cancelled"));
-            lock = SiteLocks.take(directory, SiteLocks.PROMOTE);
+            try {
+                lock = SiteLocks.take(directory, SiteLocks.PROMOTE);
+            } catch (final StoreException e) {
+                if (control.state().members == null) {
+                    throw e;
+                }
+                return; // the site has just come first
+            }
         }
         final UUID id = UUID.randomUUID();
         control.update(state -> {
