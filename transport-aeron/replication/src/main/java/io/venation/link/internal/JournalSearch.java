@@ -2,6 +2,7 @@ package io.venation.link.internal;
 
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.internal.control.ControlMap;
+import io.venation.store.StoreLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,9 +28,11 @@ public final class JournalSearch {
         return !name.isEmpty() && !name.startsWith(".") && !name.contains("/") && !name.equals("lost+found");
     }
 
-    /** Returns the journals in a parent. Returns the directory itself if it is a journal, or contains none. */
+    /** Returns the journals in a parent, or else the directory itself. A stream that has lost its journal is no parent of its tails. */
     public static List<Path> journalsAt(final Path directory) throws IOException {
-        final List<Path> children = isJournal(directory) || !Files.isDirectory(directory)
+        final List<Path> children = isJournal(directory)
+                        || !Files.isDirectory(directory)
+                        || Files.exists(directory.resolve(StoreLock.NAME))
                 ? List.of()
                 : allIn(directory).stream().filter(JournalSearch::isJournal).toList();
         return children.isEmpty() ? List.of(directory) : children;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
+import org.slf4j.LoggerFactory;
 
 /** Gives a site the streams that the arbiter records, and deletes those that it records as deleted. One thread. */
 final class Catalog implements AutoCloseable {
@@ -83,8 +84,12 @@ final class Catalog implements AutoCloseable {
             remover.execute(() -> {
                 try {
                     deletion.removeFiles();
-                } catch (final IOException _) {
-                    // `link delete` finishes it
+                } catch (final IOException e) { // only the thread of the site may use its log
+                    LoggerFactory.getLogger(Catalog.class)
+                            .warn(
+                                    "{}: its files remain. To remove them, run `venation link delete` for it",
+                                    stream.directory,
+                                    e);
                 }
             });
         } catch (final IOException | IllegalArgumentException e) {
