@@ -81,6 +81,7 @@ final class SocketWaitTest {
                 address = socket.getLocalAddress();
                 socket.configureBlocking(false);
                 SocketWait.watch(socket, context);
+                Sleeper.current().park(0); // takes a wake-up that another test has left for this thread
                 socket.send(ByteBuffer.allocate(1), address);
                 assertTrue(wait.await(Sleeper.current(), HOUR_NS));
                 assertEquals(address, socket.receive(ByteBuffer.allocate(1)));
