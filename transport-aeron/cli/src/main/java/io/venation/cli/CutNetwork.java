@@ -10,6 +10,8 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
 /**
@@ -29,6 +31,8 @@ public final class CutNetwork implements AutoCloseable {
     /** Of each node, at {@link #HOST}. */
     private final List<ReservedPorts> ports = new ArrayList<>();
 
+    private final List<ServerSocket> exits = new CopyOnWriteArrayList<>();
+
     private final DatagramRelay relay = new DatagramRelay(this::isCut);
     private final boolean[][] isCut;
 
@@ -41,7 +45,7 @@ public final class CutNetwork implements AutoCloseable {
      * @throws IOException if a port is in use.
      */
     public CutNetwork(final int count, final int firstPort, final int udpCount) throws IOException {
-        isCut = new boolean[count + 1][count + 1]; // index 0 is for users, who are never cut off
+        isCut = new boolean[count + 2][count + 2]; // 0 is for users, and the last index for an outside server
         try {
             for (int node = 1; node <= count; node++) {
                 final ReservedPorts own = new ReservedPorts(
@@ -51,7 +55,8 @@ public final class CutNetwork implements AutoCloseable {
                     relay.add(own.datagramSockets().get(i), node, new InetSocketAddress(host(node), own.first() + i));
                 }
                 final int to = node;
-                Thread.ofVirtual().name("forward-" + node).start(() -> accept(own.server(), to));
+                final InetSocketAddress target = new InetSocketAddress(host(node), own.first());
+                accept(own.server(), client -> forward(client, node(client.getInetAddress()), to, target));
             }
             relay.start();
         } catch (final IOException e) {
@@ -79,23 +84,37 @@ public final class CutNetwork implements AutoCloseable {
         return source.getAddress()[3] - 1;
     }
 
-    private void accept(final ServerSocket server, final int to) {
-        while (!server.isClosed()) {
-            try {
-                final Socket client = server.accept();
-                Thread.startVirtualThread(() -> forward(client, to));
-            } catch (final IOException e) {
-                // closed
-            }
-        }
+    /** Returns the number that stands for an outside server in a cut. */
+    public int outside() {
+        return isCut.length - 1;
     }
 
-    private void forward(final Socket client, final int to) {
-        final int from = node(client.getInetAddress());
+    /** Opens a port that leads the TCP connections of one node to the outside server. Returns its address. */
+    public String exit(final int node, final InetSocketAddress server) throws IOException {
+        final ServerSocket exit = new ServerSocket(0, 0, InetAddress.getByName(HOST));
+        exits.add(exit);
+        accept(exit, client -> forward(client, node, outside(), server));
+        return HOST + ":" + exit.getLocalPort();
+    }
+
+    private static void accept(final ServerSocket server, final Consumer<Socket> handler) {
+        Thread.ofVirtual().name("forward-" + server.getLocalPort()).start(() -> {
+            while (!server.isClosed()) {
+                try {
+                    final Socket client = server.accept();
+                    Thread.startVirtualThread(() -> handler.accept(client));
+                } catch (final IOException e) {
+                    // closed
+                }
+            }
+        });
+    }
+
+    private void forward(final Socket client, final int from, final int to, final InetSocketAddress target) {
         try (client;
                 Socket node = new Socket()) {
             awaitLine(from, to);
-            node.connect(new InetSocketAddress(host(to), client.getLocalPort()));
+            node.connect(target);
             node.setTcpNoDelay(true);
             client.setTcpNoDelay(true);
             final Thread back = Thread.startVirtualThread(() -> copy(node, client, to, from));
@@ -145,10 +164,15 @@ public final class CutNetwork implements AutoCloseable {
     public synchronized void cut(final List<Integer> one, final List<Integer> other) {
         for (final int a : one) {
             for (final int b : other) {
-                isCut[a][b] = true;
-                isCut[b][a] = true;
+                cutOneWay(a, b);
+                cutOneWay(b, a);
             }
         }
+    }
+
+    /** Stops the bytes from one node to another. */
+    public synchronized void cutOneWay(final int from, final int to) {
+        isCut[from][to] = true;
     }
 
     /** Ends all cuts. */
@@ -163,6 +187,7 @@ public final class CutNetwork implements AutoCloseable {
     public void close() {
         relay.close();
         CloseHelper.quietCloseAll(ports);
+        CloseHelper.quietCloseAll(exits);
         heal();
     }
 }

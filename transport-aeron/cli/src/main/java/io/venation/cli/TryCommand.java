@@ -1,5 +1,6 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.command.link.ArbiterLogin;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.trial.BankTrial;
@@ -11,10 +12,12 @@ import io.venation.cli.internal.trial.NetworkTrial;
 import io.venation.cli.internal.trial.NodesTrial;
 import io.venation.cli.internal.trial.StrangersTrial;
 import io.venation.cli.internal.trial.Trial;
+import io.venation.cli.internal.trial.TriedArbiter;
 import io.venation.cli.internal.trial.TriedNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.URI;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -25,6 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -196,6 +200,16 @@ public final class TryCommand implements VenationCommand {
     @Option(names = "--faults", paramLabel = "N", description = "With link: end after N faults.")
     private Integer faultCount;
 
+    @Option(
+            names = "--arbiter",
+            paramLabel = "URL",
+            description =
+                    "With link: let the sites fail over by themselves, through this member of etcd. The trial uses a new key below the path, and removes it.")
+    private URI arbiter;
+
+    @Mixin
+    private ArbiterLogin login;
+
     @Option(names = "--seed", paramLabel = "SEED", description = "Seed of the faults. The times still differ.")
     private Long seed;
 
@@ -215,10 +229,12 @@ public final class TryCommand implements VenationCommand {
             }
             return VenationMain.EXIT_OK;
         }
+        require(arbiter != null || !login.isGiven(), "the options --arbiter-* need --arbiter URL");
         if (name.equals("link")) {
             return tryLink(console);
         }
         require(faultCount == null, "--faults: only link has this option. Use --seconds N");
+        require(arbiter == null, "--arbiter: only link has this option");
         final Scenario scenario = Arrays.stream(Scenario.values())
                 .filter(each -> each.text().equals(name))
                 .findFirst()
@@ -288,7 +304,10 @@ public final class TryCommand implements VenationCommand {
         require(faultCount == null || faultCount >= 1, "--faults=" + faultCount + ": must be at least 1");
         Signals.defer();
         final long chosenSeed = chooseSeed();
-        try (LinkTrial trial = new LinkTrial(console, count, port, json)) {
+        final TriedArbiter etcd = arbiter == null
+                ? null
+                : new TriedArbiter(login.failover(arbiter, 1, Duration.ofSeconds(3)), login.arguments());
+        try (LinkTrial trial = new LinkTrial(console, count, port, json, etcd)) {
             final LinkTrial.Audit audit =
                     trial.run(chosenSeed, faultCount, seconds == null ? null : Duration.ofSeconds(seconds));
             if (json) {
@@ -297,7 +316,8 @@ public final class TryCommand implements VenationCommand {
                 audit.lines().forEach(console::line);
             } else {
                 console.line("the audit has failed: " + audit.failure() + ". Repeat: venation try link --nodes " + count
-                        + " --faults " + Math.max(1, audit.faults()) + " --seed " + chosenSeed + ". Logs: "
+                        + " --faults " + Math.max(1, audit.faults()) + " --seed " + chosenSeed
+                        + (arbiter == null ? "" : ", with the same arbiter") + ". Logs: "
                         + trial.directory());
             }
             return audit.failure() == null ? VenationMain.EXIT_OK : VenationMain.EXIT_FAILURE;

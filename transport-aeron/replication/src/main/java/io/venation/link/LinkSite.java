@@ -57,19 +57,27 @@ public final class LinkSite implements Agent, AutoCloseable {
 
         /**
          * Returns whether the site must refuse to start if a listed directory has other files or cannot be read. Otherwise it logs that, and
-         * runs the other streams. Return false for a directory that a search has found. The site also deletes such a directory if
-         * the arbiter records its stream as deleted.
+         * runs the other streams. Return false for a directory that a search has found. If the streams move together, the site also
+         * deletes such a directory when the original has deleted its stream.
          */
         default boolean isRequired(final Path directory) {
             return true;
         }
 
         /**
-         * Adds a stream that the arbiter knows, so that the next list has it. Otherwise this site cannot take over. The default adds none.
+         * Adds a stream that moves together with the others, so that the next list has it. Otherwise this site cannot take over. The default adds none.
          *
          * @param name of a directory. It has no slash, and does not begin with a dot.
          */
         default void add(final String name) throws IOException {}
+
+        /**
+         * Returns the parent of all listed directories, to give all streams one original without an arbiter. The site keeps the list of the
+         * streams in {@code .streams} there. The default is null, so each stream has its own original.
+         */
+        default Path together() {
+            return null;
+        }
     }
 
     /**
@@ -217,6 +225,11 @@ public final class LinkSite implements Agent, AutoCloseable {
             @Override
             public void add(final String name) throws IOException {
                 directories.add(name);
+            }
+
+            @Override
+            public Path together() {
+                return directories.together();
             }
         };
     }

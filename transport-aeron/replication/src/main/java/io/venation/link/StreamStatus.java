@@ -239,7 +239,7 @@ public record StreamStatus(
             warnings.add("this original reaches neither the arbiter nor a member, so another site can have taken over");
         } else if (!members.isComplete()) {
             warnings.add("the in-sync set has " + members.size() + " of the " + members.minimum()
-                    + " sites of --min-in-sync, so writers wait");
+                    + " sites of --min-in-sync, so writers are refused or wait");
         } else if (members.size() == 1) {
             warnings.add("only this site is in sync, so new messages are on one disk, and no site can take over");
         }

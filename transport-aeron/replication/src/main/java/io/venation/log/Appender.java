@@ -3,6 +3,7 @@ package io.venation.log;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlSignal;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
@@ -135,6 +136,15 @@ final class Appender implements AutoCloseable {
             throw refusal(
                     "another writer has begun this stream in a format without keys and headers."
                             + " Update all sites and readers of release a1c51b39, then set a compression in the site's builder");
+        }
+        final SiteState state = writer.journal.control().state();
+        if (state.members != null
+                && state.members.size() > 0
+                && !state.members.isComplete()
+                && !Watermark.isAlone(state)
+                && settings.acknowledgement() instanceof Acknowledgement.Replicated) {
+            throw refusal("only " + state.members.size() + " of the " + state.members.minimum()
+                    + " required sites are in sync. " + advice());
         }
         if (!lock.tryLock() && !lock.tryLock(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
             throw refusal(ResultCode.BACK_PRESSURED);

@@ -13,6 +13,7 @@ import io.venation.link.LinkEnd;
 import io.venation.link.LinkSite;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.RetentionText;
+import io.venation.link.internal.site.StreamList;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.security.KeyDirectory;
 import io.venation.store.StoreFiles;
@@ -70,7 +71,12 @@ public final class Site implements AutoCloseable {
                     Objects.requireNonNullElseGet(builder.keys, () -> new KeyDirectory(KeyDirectory.defaultPath())),
                     builder.address,
                     builder.peers,
-                    new LinkSite.Options(new Streams(), builder.creates, builder.rewinds, false, builder.retention),
+                    new LinkSite.Options(
+                            new Streams(builder.isTogether),
+                            builder.creates,
+                            builder.rewinds,
+                            false,
+                            builder.retention),
                     builder.failover);
         } catch (final IOException | RuntimeException | Error e) {
             CloseHelper.quietClose(ownPlane);
@@ -79,6 +85,17 @@ public final class Site implements AutoCloseable {
     }
 
     private final class Streams implements LinkSite.Directories {
+        private final boolean isTogether;
+
+        Streams(final boolean isTogether) {
+            this.isTogether = isTogether;
+        }
+
+        @Override
+        public Path together() {
+            return isTogether ? home : null;
+        }
+
         @Override
         public List<Path> list() {
             return List.copyOf(directories);
@@ -94,7 +111,8 @@ public final class Site implements AutoCloseable {
     private void findJournals() throws IOException {
         Files.createDirectories(home);
         try (Stream<Path> entries = Files.list(home)) {
-            entries.filter(JournalSearch::isJournal).forEach(directories::add);
+            entries.filter(entry -> !entry.endsWith(StreamList.NAME) && JournalSearch.isJournal(entry))
+                    .forEach(directories::add);
         }
     }
 
@@ -145,6 +163,9 @@ public final class Site implements AutoCloseable {
             throw new IllegalArgumentException("name='" + PrintableText.of(name)
                     + "': must be the printable name of a directory, without a slash");
         }
+        if (name.equals(StreamList.NAME)) {
+            throw new IllegalArgumentException("name='" + name + "': is reserved for the list of the streams");
+        }
         final Path directory = home.resolve(name);
         if (directories.size() >= LinkProtocol.STREAM_LIMIT && !directories.contains(directory)) {
             throw new IllegalArgumentException(
@@ -191,6 +212,7 @@ public final class Site implements AutoCloseable {
         private LatticePlane plane;
         private boolean creates;
         private boolean rewinds;
+        private boolean isTogether;
         private Retention retention = Retention.ALL;
         private Acknowledgement acknowledgement;
         private Compression compression;
@@ -260,6 +282,12 @@ public final class Site implements AutoCloseable {
          */
         public Builder acknowledge(final Acknowledgement value) {
             acknowledgement = Objects.requireNonNull(value, "acknowledgement");
+            return this;
+        }
+
+        /** Gives all streams one original, so that the promotion of one log moves them all. Set it at each site. An arbiter implies it. */
+        public Builder together(final boolean value) {
+            isTogether = value;
             return this;
         }
 

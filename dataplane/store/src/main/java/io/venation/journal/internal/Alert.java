@@ -63,7 +63,7 @@ public enum Alert {
                     case BEGAN_LATE ->
                         " lacks earlier frames that still wait for their acknowledgement, so it does not count. Connect the other sites, or give that site a new directory while this one runs";
                     case OTHER_ARBITER ->
-                        " does not have the same arbiter as this site, so automatic failover does not work. Give all sites the same path in --arbiter";
+                        " does not have the same arbiter or the same --together as this site, so their streams do not move together. Give all sites the same path in --arbiter, or --together";
                     case OTHER_STREAM -> " has another stream with this name. Give one of the sites a new directory";
                     case NEEDS_REWIND ->
                         " has taken the stream over, and lacks frames of this site. To move them to a separate journal and follow, run `venation link rewind` here, or start the link with --rewind";

@@ -14,6 +14,7 @@ import java.util.UUID;
  * @param directory  the tag of this one. A copied directory has another, so these values are not its own.
  * @param generation the highest that the arbiter has shown for the stream; 0 if it has no record of it.
  * @param size       members of the set, while the arbiter is known to name this directory as the original of this epoch. Otherwise 0.
+ *                   Silent members do not count if the others are fewer than the minimum.
  * @param awaited    the other directories that are members, or that a request of this site can still make members.
  * @param minimum    an original acknowledges nothing while the set is smaller.
  * @param overruled  the recorded epoch that the operator has replaced by force, or null.

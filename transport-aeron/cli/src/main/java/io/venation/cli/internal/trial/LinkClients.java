@@ -6,8 +6,10 @@ import io.venation.link.Acknowledgement;
 import io.venation.link.LinkMessageReader;
 import io.venation.link.LinkMessageWriter;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
@@ -16,7 +18,7 @@ import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The application of {@code venation try link}: a writer with {@code replicated=1} at the original, and a reader at each site. Each
+ * The application of {@code venation try link}: a writer at the original, and a reader at each site. Each
  * message contains a value that no other has. A broken guarantee throws {@link CommandFailure}. One thread.
  */
 final class LinkClients implements AutoCloseable {
@@ -28,6 +30,9 @@ final class LinkClients implements AutoCloseable {
     private static final int WINDOW_COUNT = 200;
 
     private static final int POLL_LIMIT = 10_000;
+
+    /** The writer of an earlier original. The stream has only {@code count} of its messages. */
+    private record Former(LinkMessageWriter writer, long count) {}
 
     /** From the offer of each message until its acknowledgement. */
     private final LongArrayList delaysNs = new LongArrayList();
@@ -41,22 +46,28 @@ final class LinkClients implements AutoCloseable {
     /** Null while there is none. */
     private LinkMessageWriter writer;
 
-    /** The writer of an earlier original, or null. The stream has only {@link #formerCount} of its messages. */
-    private LinkMessageWriter former;
+    private final List<Former> formers = new ArrayList<>();
+    private final Acknowledgement acknowledgement;
 
-    private long formerCount;
+    private long acknowledgedNs = System.nanoTime();
+    private long longestPauseNs;
     private int acknowledgedCount;
     private long lastOfferNs = System.nanoTime();
     private boolean isWriting;
 
+    LinkClients(final Acknowledgement acknowledgement) {
+        this.acknowledgement = acknowledgement;
+    }
+
     /** Opens a writer. The previous one stays open, because it must acknowledge nothing that the new one lacks. */
     void write(final TriedSite site) throws IOException {
-        final LinkMessageWriter next =
-                LinkMessageWriter.open(site.journal, new Acknowledgement.Replicated(1), Retention.ALL);
+        final LinkMessageWriter next = LinkMessageWriter.open(site.journal, acknowledgement, Retention.ALL);
         countAcknowledged();
-        former = writer;
+        final long formerCount = next.recoveredCount();
+        if (writer != null) {
+            formers.add(new Former(writer, formerCount));
+        }
         writer = next;
-        formerCount = next.recoveredCount();
         if (formerCount < acknowledgedCount || formerCount > offeredNs.size()) {
             throw new CommandFailure(site + " continues at message " + formerCount + ", but " + acknowledgedCount
                     + " were acknowledged, and " + offeredNs.size() + " were written");
@@ -67,14 +78,28 @@ final class LinkClients implements AutoCloseable {
         isWriting = true;
     }
 
-    /** Returns whether the writer of an earlier original has stopped, and closes it then. */
+    /** Returns whether the writers of the earlier originals have stopped, and closes those that have. */
     boolean hasFormerStopped() {
-        if (former != null && former.isClosed()) {
-            CloseHelper.quietClose(former); // reports that another site is the original
-            countAcknowledged();
-            former = null;
+        for (final Former former : List.copyOf(formers)) {
+            if (former.writer().isClosed()) {
+                CloseHelper.quietClose(former.writer()); // reports that another site is the original
+                countAcknowledged();
+                formers.remove(former);
+            }
         }
-        return former == null;
+        return formers.isEmpty();
+    }
+
+    /** Returns whether a message that was offered after a time is acknowledged. */
+    boolean hasAcknowledgedSince(final long timeNs) {
+        return acknowledgedCount > 0 && offeredNs.getLong(acknowledgedCount - 1) - timeNs > 0;
+    }
+
+    /** Returns the longest time between two acknowledgements since the last call. */
+    long takeLongestPauseNs() {
+        final long pauseNs = longestPauseNs;
+        longestPauseNs = 0;
+        return pauseNs;
     }
 
     /** Ends the offers, or continues them. */
@@ -167,19 +192,24 @@ final class LinkClients implements AutoCloseable {
     }
 
     private void countAcknowledged() {
-        if (former != null && former.acknowledgedCount() > formerCount) {
-            throw new CommandFailure(
-                    "the former original has acknowledged message " + formerCount + ", which the new one lacks");
+        for (final Former former : formers) {
+            if (former.writer().acknowledgedCount() > former.count()) {
+                throw new CommandFailure(
+                        "the former original has acknowledged message " + former.count() + ", which the new one lacks");
+            }
         }
         final long count = writer == null ? 0 : writer.acknowledgedCount();
         for (final long nowNs = System.nanoTime(); acknowledgedCount < count; acknowledgedCount++) {
             delaysNs.addLong(nowNs - offeredNs.getLong(acknowledgedCount));
+            longestPauseNs = Math.max(longestPauseNs, nowNs - acknowledgedNs);
+            acknowledgedNs = nowNs;
         }
     }
 
     @Override
     public void close() {
         CloseHelper.quietCloseAll(readers.values());
-        CloseHelper.quietCloseAll(writer, former);
+        formers.forEach(former -> CloseHelper.quietClose(former.writer()));
+        CloseHelper.quietClose(writer);
     }
 }

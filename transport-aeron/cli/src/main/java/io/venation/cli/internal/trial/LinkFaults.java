@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 import org.agrona.concurrent.SystemEpochClock;
 
 /** Injects the faults of {@code venation try link}. Each ends when all sites work again. One thread. */
-final class LinkFaults {
-    static final int KIND_COUNT = Kind.values().length;
+final class LinkFaults implements LinkTrial.Faults {
+    private static final int KIND_COUNT = Kind.values().length;
 
     private static final int LONGEST_OUTAGE_MS = 1_000;
     private static final int LONGEST_CALM_MS = 300;
@@ -49,8 +49,13 @@ final class LinkFaults {
         original = trial.sites.getFirst();
     }
 
-    /** Injects a fault. They count from 0. */
-    void inject(final int index) throws IOException {
+    @Override
+    public int kindCount() {
+        return KIND_COUNT;
+    }
+
+    @Override
+    public void inject(final int index) throws IOException {
         random = new Random(seeds.nextLong());
         label = "fault " + (index + 1) + ": ";
         final int choice = index < KIND_COUNT ? index : seeds.nextInt(KIND_COUNT + 1);

@@ -6,6 +6,7 @@ import io.venation.cli.CutNetwork;
 import io.venation.cli.internal.process.Signals;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
+import io.venation.link.Acknowledgement;
 import io.venation.link.MessageProof;
 import io.venation.link.internal.scrub.Verification;
 import io.venation.nativehash.ProcessDirectory;
@@ -20,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -84,10 +86,21 @@ public final class LinkTrial implements AutoCloseable {
         void run() throws IOException;
     }
 
+    /** Each fault ends when all sites work again. */
+    interface Faults {
+        int kindCount();
+
+        /** Injects a fault. They count from 0. */
+        void inject(int index) throws IOException;
+    }
+
     final FrameKernels kernels = Kernels.select();
-    final LinkClients clients = new LinkClients();
+    final LinkClients clients;
     final List<TriedSite> sites = new ArrayList<>();
     final CutNetwork network;
+
+    /** Null if the trial fails over as an operator would. */
+    private final TriedArbiter arbiter;
 
     private final Console console;
     private final boolean isQuiet;
@@ -96,13 +109,20 @@ public final class LinkTrial implements AutoCloseable {
     private boolean hasFailed;
     private int signerCount;
 
-    /** Reserves a port for each site, from {@code port} on; 0 for any. */
-    public LinkTrial(final Console console, final int siteCount, final int port, final boolean isQuiet)
+    /** Reserves a port for each site, from {@code port} on; 0 for any. The arbiter can be null, and the trial closes it. */
+    public LinkTrial(
+            final Console console,
+            final int siteCount,
+            final int port,
+            final boolean isQuiet,
+            final TriedArbiter arbiter)
             throws IOException {
         this.console = console;
         this.isQuiet = isQuiet;
         this.siteCount = siteCount;
         network = new CutNetwork(siteCount, port, 1);
+        this.arbiter = arbiter;
+        clients = new LinkClients(arbiter == null ? new Acknowledgement.Replicated(1) : Acknowledgement.IN_SYNC);
         directory = Files.createTempDirectory("venation-try-");
     }
 
@@ -113,8 +133,9 @@ public final class LinkTrial implements AutoCloseable {
 
     /** Injects faults until the first limit is reached, and checks the result. Without a limit, it injects each kind once. */
     public Audit run(final long seed, final Integer faultLimit, final Duration duration) throws IOException {
-        final int limit =
-                faultLimit != null ? faultLimit : duration == null ? LinkFaults.KIND_COUNT : Integer.MAX_VALUE;
+        if (arbiter != null) {
+            arbiter.check(network);
+        }
         long startNs = System.nanoTime();
         long durationNs;
         int faultCount = 0;
@@ -122,7 +143,11 @@ public final class LinkTrial implements AutoCloseable {
         try {
             start();
             startNs = System.nanoTime();
-            final LinkFaults faults = new LinkFaults(this, new Random(seed));
+            final Faults faults = arbiter == null
+                    ? new LinkFaults(this, new Random(seed))
+                    : new ArbiterFaults(this, new Random(seed));
+            final int limit =
+                    faultLimit != null ? faultLimit : duration == null ? faults.kindCount() : Integer.MAX_VALUE;
             while (faultCount < limit && (duration == null || System.nanoTime() - startNs < duration.toNanos())) {
                 faults.inject(faultCount++);
             }
@@ -147,7 +172,11 @@ public final class LinkTrial implements AutoCloseable {
 
     private void start() throws IOException {
         for (int number = 1; number <= siteCount; number++) {
-            sites.add(new TriedSite(directory, number, network));
+            sites.add(new TriedSite(
+                    directory,
+                    number,
+                    network,
+                    arbiter == null ? List.of("--rewind") : arbiter.options(number, network)));
         }
         for (final TriedSite site : sites) {
             for (final TriedSite peer : others(site)) {
@@ -164,7 +193,8 @@ public final class LinkTrial implements AutoCloseable {
         retry("the writer is open", () -> clients.write(sites.getFirst()));
         settle(sites.getFirst());
         print("site A is the original: an application writes there, and each site has a reader");
-        print("a message is acknowledged when it is on the disks of two sites");
+        print("a message is acknowledged when it is on the disks of "
+                + (arbiter == null ? "two sites" : "all sites that are in sync"));
     }
 
     List<TriedSite> others(final TriedSite site) {
@@ -279,6 +309,7 @@ public final class LinkTrial implements AutoCloseable {
         sites.forEach(TriedSite::kill);
         network.close();
         clients.close();
+        CloseHelper.close(arbiter);
         ProcessDirectory.deleteDead(Path.of("/dev/shm"));
         ProcessDirectory.deleteDead(directory.getParent());
         if (!hasFailed) {

@@ -33,7 +33,8 @@ final class TriedSite {
     private Process process;
 
     /** Takes the directory of the trial. Sites count from 1, and the first one creates the stream. */
-    TriedSite(final Path parent, final int number, final CutNetwork network) throws IOException {
+    TriedSite(final Path parent, final int number, final CutNetwork network, final List<String> options)
+            throws IOException {
         this.number = number;
         name = String.valueOf((char) ('A' + number - 1));
         final Path path = Files.createDirectory(parent.resolve(name));
@@ -46,12 +47,8 @@ final class TriedSite {
                 path.resolve("older"),
                 file -> journal.relativize(file).toString().startsWith("tail-"));
         arguments = new ArrayList<>(List.of(
-                "link",
-                "run",
-                journal.toString(),
-                "--keys=" + keys.path(),
-                "--listen=" + network.listen(number),
-                "--rewind"));
+                "link", "run", journal.toString(), "--keys=" + keys.path(), "--listen=" + network.listen(number)));
+        arguments.addAll(options);
         if (number == 1) {
             arguments.add("--create");
         }

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
+import io.venation.cli.internal.command.link.Etcd;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Injects hundreds of faults into each scenario of {@code venation try}. Each scenario has a
@@ -41,6 +44,17 @@ final class TryFaultsTest {
         System.out.print(run.out());
         assertEquals(0, run.exitCode(), run::toString);
         assertEquals(200, JSON.std.mapFrom(run.out()).get("faults"), run::toString);
+    }
+
+    @Test
+    void shouldPassTryLinkWithAnArbiter(@TempDir final Path folder) throws Exception {
+        try (Etcd etcd = new Etcd(folder, false)) {
+            final CommandRun run = Forked.withInput(
+                    new byte[0], ("try link --port 0 --faults 200 --json --arbiter " + etcd.url()).split(" "));
+            System.out.print(run.out());
+            assertEquals(0, run.exitCode(), run::toString);
+            assertEquals(200, JSON.std.mapFrom(run.out()).get("faults"), run::toString);
+        }
     }
 
     @Test

@@ -85,6 +85,11 @@ public final class EtcdArbiter implements Arbiter {
         });
     }
 
+    /** Removes the key. */
+    public CompletableFuture<?> delete() {
+        return start(() -> valueOf(call("kv/deleterange", Map.of("key", key))));
+    }
+
     private static Map<?, ?> first(final Object list) {
         return list instanceof final List<?> all && !all.isEmpty() && all.getFirst() instanceof final Map<?, ?> first
                 ? first

@@ -2,13 +2,12 @@ package io.venation.link.internal.site;
 
 import io.venation.frame.PrintableText;
 import io.venation.journal.internal.Members;
-import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.arbiter.RecordClient;
+import io.venation.link.internal.wire.Report;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * Decides what a site asks of its arbiter. One site, the <i>owner</i>, renews the record, changes the in-sync sets, and moves all streams
  * to itself. The others read the record. Time decides only when a site asks, and each {@link Seat} decides what it may ask. One thread.
  */
-public final class Arbitration {
+public final class Arbitration implements Ownership {
     /** Begins each fault that this class reports to the peers. */
     static final String FAULT = "cannot continue, because ";
 
@@ -33,7 +32,7 @@ public final class Arbitration {
     /**
      * Contains the settings of automatic failover.
      *
-     * @param name      a hash of the record's key, not 0. Sites compare it.
+     * @param name      a hash of the record's key, which is odd. Sites compare it.
      * @param minimum   size of an in-sync set that acknowledges.
      * @param silenceNs after which a site counts as lost.
      */
@@ -75,22 +74,40 @@ public final class Arbitration {
         return fault;
     }
 
-    /** Returns whether this site may create a stream: it is the owner, and the record does not know the stream. */
-    boolean mayCreate(final String name) {
+    @Override
+    public int mark() {
+        return settings.name();
+    }
+
+    @Override
+    public boolean allows(final SiteStream stream, final Order order) {
+        final Seat seat = stream.seat();
+        return seat != null && (order == Order.REWIND ? seat.mustYield() : order == Order.RESTART && seat.mayRestart());
+    }
+
+    @Override
+    public boolean mayCreate(final String name) {
         return isOwner && !client.record().rows().containsKey(name);
     }
 
-    boolean isDeleted(final UUID streamId) {
+    /** A record with streams lists them all. */
+    @Override
+    public boolean isNew(final String name) {
+        return mayCreate(name) && !client.record().rows().isEmpty();
+    }
+
+    @Override
+    public boolean precedes(final String name, final Report peer) {
+        return isNew(name);
+    }
+
+    @Override
+    public boolean isDeleted(final UUID streamId) {
         return client.record() != null && client.record().deleted().contains(streamId);
     }
 
-    /** Returns whether this site is the owner of a record that has streams. */
-    boolean ownsStreams() {
-        return isOwner && !client.record().rows().isEmpty();
-    }
-
-    /** Makes the next turn due, because a role has changed. */
-    void hurry() {
+    @Override
+    public void hurry() {
         turnNs -= TURN_NS;
     }
 
@@ -101,23 +118,16 @@ public final class Arbitration {
                 .toList();
     }
 
-    /** An error of one disk stops no other stream. */
     private void forEachSeat(final Step step) {
         for (final SiteStream stream : site.streams()) {
-            try {
-                if (stream.seat() != null) {
-                    step.run(stream, stream.seat());
-                }
-            } catch (final IOException e) {
-                stream.logOnce(FileErrors.describe(stream.directory, e));
-            } catch (final UncheckedIOException e) {
-                stream.logOnce(FileErrors.describe(stream.directory, e.getCause()));
+            if (stream.seat() != null) {
+                stream.attempt(() -> step.run(stream, stream.seat()));
             }
         }
     }
 
-    /** Returns the work done. */
-    int doWork(final long nowNs) {
+    @Override
+    public int doWork(final long nowNs) {
         final RecordClient.Answer answer = client.poll();
         if (answer == RecordClient.Answer.NONE && nowNs - turnNs < TURN_NS) {
             return 0;
@@ -131,11 +141,12 @@ public final class Arbitration {
         final boolean isConfirmed = answer == RecordClient.Answer.CONFIRMED;
         forEachSeat((_, seat) -> seat.store(isConfirmed, health(seat)));
         if (record != null) {
-            catalog.follow(record, nowNs);
+            catalog.follow(rows.keySet(), nowNs);
             if (isOwner && client.problem().isEmpty()) {
                 forEachSeat((_, seat) -> seat.invite());
             }
-            forEachSeat((stream, seat) -> gathering.pull(stream, seat, isOwner, nowNs));
+            forEachSeat((stream, seat) ->
+                    gathering.pull(stream, seat.isRecorded(), isOwner && seat.hearsOtherOriginal(nowNs), nowNs));
         }
         updateFault(rows, nowNs);
         if (client.isIdle()) {
@@ -306,11 +317,13 @@ public final class Arbitration {
         return new ArbiterRecord(record.owner(), record.isPaused(), rows, record.deleted());
     }
 
-    void close() {
+    @Override
+    public void close() {
         catalog.close();
     }
 
-    void onClosed(final SiteStream stream) {
+    @Override
+    public void onClosed(final SiteStream stream) {
         gathering.stop(stream);
     }
 }

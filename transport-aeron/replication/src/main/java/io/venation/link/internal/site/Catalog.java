@@ -3,16 +3,16 @@ package io.venation.link.internal.site;
 import io.venation.frame.PrintableText;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.Worker;
-import io.venation.link.internal.arbiter.ArbiterRecord;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.slf4j.LoggerFactory;
 
-/** Gives a site the streams that the arbiter records, and deletes those that it records as deleted. One thread. */
+/** Gives a site the streams that its {@link Ownership} lists, and deletes those that it lists as deleted. One thread. */
 final class Catalog implements AutoCloseable {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -28,27 +28,21 @@ final class Catalog implements AutoCloseable {
         this.site = site;
     }
 
-    void follow(final ArbiterRecord record, final long nowNs) {
+    void follow(final Set<String> names, final long nowNs) {
         for (final SiteStream stream : List.copyOf(site.streams())) {
-            if (stream.seat() != null
-                    && record.deleted().contains(stream.seat().streamId())
-                    && !stream.allows(Order.DELETE) // that command deletes it
-                    && !site.options.directories().isRequired(stream.directory)) {
+            if (stream.streamId() != null
+                    && site.ownership.isDeleted(stream.streamId())
+                    && !stream.allows(Order.DELETE)) { // that command deletes it
                 delete(stream, nowNs);
             }
         }
-        addedNs.keySet()
-                .removeIf(name -> site.names().contains(name) || !record.rows().containsKey(name));
-        if (site.names().size() == record.rows().size()
-                && record.rows().keySet().containsAll(site.names())) {
-            return;
-        }
-        for (final String name : record.rows().keySet()) {
+        addedNs.keySet().removeIf(name -> site.stream(name) != null || !names.contains(name));
+        for (final String name : names) {
             final Long lastNs = addedNs.get(name);
-            if (!site.names().contains(name) && (lastNs == null || nowNs - lastNs >= RETRY_NS)) {
+            if (site.stream(name) == null && (lastNs == null || nowNs - lastNs >= RETRY_NS)) {
                 addedNs.put(name, nowNs);
                 final String problem = tryAdd(name, nowNs);
-                if (lastNs == null && !site.names().contains(name)) {
+                if (lastNs == null && site.stream(name) == null) {
                     site.options
                             .log()
                             .accept(PrintableText.of(
@@ -72,6 +66,10 @@ final class Catalog implements AutoCloseable {
     }
 
     private void delete(final SiteStream stream, final long nowNs) {
+        if (site.options.directories().isRequired(stream.directory)) {
+            stream.logOnce("the original has deleted the stream. This site keeps it, because it names the directory");
+            return;
+        }
         try {
             if (remover != null && remover.oldestTask() != Worker.NO_TASK) { // it can be using the hidden name
                 return;

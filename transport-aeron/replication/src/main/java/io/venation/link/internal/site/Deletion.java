@@ -1,5 +1,7 @@
 package io.venation.link.internal.site;
 
+import io.venation.hashing.Kernels;
+import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.state.StateFiles;
@@ -39,6 +41,9 @@ public final class Deletion {
         if (Files.isSymbolicLink(stream)) {
             throw new StoreException(stream, "is a symbolic link. Remove it, and delete its target");
         }
+        if (stream.endsWith(StreamList.NAME)) {
+            throw new StoreException(stream, "is the list of the streams that move together. Name one of those");
+        }
         directory = Files.exists(stream) ? stream.toRealPath() : stream.toAbsolutePath();
         hidden = directory.resolveSibling("." + directory.getFileName() + ".deleted");
         if (!Files.exists(directory) && !Files.exists(hidden, LinkOption.NOFOLLOW_LINKS)) {
@@ -58,8 +63,12 @@ public final class Deletion {
      *
      * @throws StoreException if only another site can give that order.
      */
-    public boolean needsArbiter() throws IOException {
+    public boolean needsOrder() throws IOException {
         final SiteState state = StateFiles.read(directory);
+        final Path list = StreamList.of(directory);
+        if (list != null && (state == null || state.members == null)) {
+            return isListed(list, state);
+        }
         if (state == null || state.members == null || state.isDeleted()) {
             return false;
         }
@@ -68,6 +77,30 @@ public final class Deletion {
                     directory, "has an arbiter, so delete it at its original. The other sites then follow");
         }
         return state.role().leads();
+    }
+
+    private boolean isListed(final Path list, final SiteState state) throws IOException {
+        try (StreamList entries = new StreamList(list, Kernels.select())) {
+            entries.update();
+            if (state == null) {
+                if (entries.names().contains(directory.getFileName().toString()) && Files.exists(directory)) {
+                    throw new StoreException(
+                            directory,
+                            "belongs to the link, but has no journal here. Delete it at its original. If no site has it, create it first");
+                }
+                return false;
+            }
+            try (JournalControl control = JournalControl.open(directory)) {
+                if (entries.isDeleted(control.header().streamId())) {
+                    return false;
+                }
+            }
+        }
+        if (!state.isWritable()) {
+            throw new StoreException(
+                    directory, "moves with other streams, so delete it at its original. The other sites then follow");
+        }
+        return true;
     }
 
     /** Takes the stream from the site, durably. */

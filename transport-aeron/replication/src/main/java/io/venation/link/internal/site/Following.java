@@ -122,7 +122,7 @@ final class Following {
                                 options.name(),
                                 false,
                                 false,
-                                options.retention(),
+                                stream.retention(),
                                 options.log()),
                         false);
         followed = link;

@@ -9,11 +9,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 
-/** Moves the remaining streams to the owner of the record, each in a switchover. So the promotion of one stream moves them all. */
+/** Moves the remaining streams to their owner, each in a switchover. So the promotion of one stream moves them all. */
 final class Gathering {
-    /** An original that was heard within this time can hand over. */
-    private static final long HEARD_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
-
     /** Leaves the lock of a promotion to the operator between two attempts. */
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -26,18 +23,16 @@ final class Gathering {
         return pulled.contains(stream);
     }
 
-    void pull(final SiteStream stream, final Seat seat, final boolean isOwner, final long nowNs) throws IOException {
-        if (seat.isRecorded()
+    /** Takes the next step. {@code isWanted} is true if this site is the owner, and hears another original of the stream. */
+    void pull(final SiteStream stream, final boolean hasArrived, final boolean isWanted, final long nowNs)
+            throws IOException {
+        if (hasArrived
                 || (pulled.contains(stream)
                         && !promotions.containsKey(stream)
                         && SiteLocks.isHeld(stream.directory, SiteLocks.PROMOTE))) {
             pulled.remove(stream);
         }
-        if (!isOwner
-                || !seat.isCurrent()
-                || seat.isNamedOriginal()
-                || seat.leads()
-                || seat.unservedNs(nowNs) >= HEARD_NS) {
+        if (!isWanted) {
             CloseHelper.quietClose(promotions.remove(stream));
             return;
         }

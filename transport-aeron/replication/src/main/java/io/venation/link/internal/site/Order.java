@@ -17,7 +17,7 @@ public enum Order {
     REWIND,
     /** Continue after frames that no peer has any more. */
     RESTART,
-    /** Remove the stream from the record of the arbiter. No option allows that. */
+    /** Remove the stream from the record of the arbiter, or from the {@link StreamList}. No option allows that. */
     DELETE;
 
     private final String lock = SiteLocks.RUN + "/" + command();

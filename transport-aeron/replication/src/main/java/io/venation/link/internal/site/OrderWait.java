@@ -1,5 +1,6 @@
 package io.venation.link.internal.site;
 
+import io.venation.hashing.Kernels;
 import io.venation.internal.PrivateFiles;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
@@ -39,6 +40,9 @@ public final class OrderWait implements AutoCloseable {
     private SiteState startState;
     private List<JournalGap> startGaps;
 
+    /** Null unless a stream of {@code --together} is deleted. */
+    private StreamList list;
+
     private StoreLock lock;
 
     /** Throws if the directory does not suit the order. */
@@ -55,6 +59,8 @@ public final class OrderWait implements AutoCloseable {
         try {
             startState = control.state();
             startGaps = JournalGap.list(directory);
+            final Path listDirectory = order == Order.DELETE ? StreamList.of(directory) : null;
+            list = listDirectory == null ? null : new StreamList(listDirectory, Kernels.select());
         } catch (final IOException | RuntimeException e) {
             close();
             throw e;
@@ -112,7 +118,7 @@ public final class OrderWait implements AutoCloseable {
         }
         control.requireInPlace();
         if (order == Order.DELETE) {
-            return control.state().isDeleted() ? "the arbiter has recorded the deletion" : null;
+            return control.state().isDeleted() || isDeletedInList() ? "the deletion is recorded" : null;
         }
         if (order == Order.RESTART) {
             return JournalGap.list(directory).stream()
@@ -129,6 +135,14 @@ public final class OrderWait implements AutoCloseable {
                 : null;
     }
 
+    private boolean isDeletedInList() throws IOException {
+        if (list == null) {
+            return false;
+        }
+        list.update();
+        return list.isDeleted(control.header().streamId());
+    }
+
     private String delay() {
         final String alerts = control == null
                 ? ""
@@ -138,14 +152,15 @@ public final class OrderWait implements AutoCloseable {
                         .collect(Collectors.joining(". "));
         return switch (order) {
             case CREATE ->
-                "is not created, because a peer has not answered that it lacks the stream. Each peer must run, must give this site the permission to read the stream, and must not create it too. With an arbiter, run the command at the original. `venation link delete` removes the empty directory";
+                "is not created, because a peer has not answered that it lacks the stream. Each peer must run, must give this site the permission to read the stream, and must not create it too. With --together or an arbiter, run the command at the original. `venation link delete` removes the empty directory";
             case REWIND ->
                 "has not been rewound"
                         + (alerts.isEmpty()
                                 ? ", because no peer with a later epoch is connected"
                                 : " yet. A rewind that has begun still finishes. " + alerts);
             case DELETE ->
-                "is not deleted, because the arbiter has not confirmed it. A late request can still delete the stream";
+                "is not deleted, because " + (list == null ? "the arbiter has not" : "no other site has")
+                        + " confirmed it. A late confirmation can still delete the stream";
             case RESTART ->
                 "has not been restarted"
                         + (alerts.isEmpty() ? ", because no peer has deleted its next frames" : " yet. " + alerts);
@@ -160,6 +175,6 @@ public final class OrderWait implements AutoCloseable {
     /** Withdraws the order. */
     @Override
     public void close() {
-        CloseHelper.quietCloseAll(lock, control);
+        CloseHelper.quietCloseAll(lock, list, control);
     }
 }

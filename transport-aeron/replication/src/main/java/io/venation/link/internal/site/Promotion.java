@@ -61,6 +61,15 @@ public final class Promotion implements AutoCloseable {
     /** Whether an original must enter a new epoch, to give up lost frames or to outrank a rival. */
     private final boolean renews;
 
+    /** Whether the site itself can hold the lock, because it moves the streams that follow a promoted one. */
+    private final boolean sharesLock;
+
+    /** The directory of the {@link StreamList}, or null. */
+    private final Path list;
+
+    /** Moves that stream first. Null when it is done, or without one. */
+    private Promotion ofList;
+
     private boolean needsService;
     private StoreLock lock;
     /** What the journal lacked at the start. A service of release 0.2.0 records no outcome. */
@@ -93,6 +102,9 @@ public final class Promotion implements AutoCloseable {
                                     .anyMatch(peer -> peer.alert() == Alert.CONFLICT
                                             || peer.alert() == Alert.TWIN
                                             || peer.alert() == Alert.ROLLED_BACK));
+            list = StreamList.of(directory);
+            sharesLock = list != null || control.state().members != null || directory.endsWith(StreamList.NAME);
+            ofList = list == null ? null : new Promotion(list, isForced, kernels, clock);
         } catch (final IOException | RuntimeException e) {
             control.close();
             throw e;
@@ -131,6 +143,14 @@ public final class Promotion implements AutoCloseable {
      * @throws StoreException if the promotion is refused. The roles are then unchanged, unless the message says otherwise.
      */
     public Result poll() throws IOException {
+        if (ofList != null) {
+            ofList.needsService = needsService;
+            if (ofList.poll() == null) {
+                return null;
+            }
+            ofList.close();
+            ofList = null;
+        }
         control.requireInPlace();
         final SiteState state = control.state();
         final boolean isChanged = !state.epoch().id().equals(startEpoch);
@@ -227,12 +247,17 @@ public final class Promotion implements AutoCloseable {
                 control.update(state -> state.watermark = state.isWritable() ? Watermark.ALL : state.watermark))) {
             throw new StoreException(directory, "is not the original. See: venation link status " + directory);
         }
+        if (list != null) {
+            try (Promotion other = new Promotion(list, false, kernels, clock)) {
+                other.continueAlone();
+            }
+        }
     }
 
     private void request() throws IOException {
         if (lock == null) {
             if (SiteLocks.isHeld(directory, SiteLocks.PROMOTE)) {
-                if (control.state().members != null) { // the site itself moves the streams that follow a promoted one
+                if (sharesLock) {
                     return;
                 }
                 throw new StoreException(directory, "has a running `venation link promote` already. Wait for it");
@@ -245,7 +270,7 @@ public final class Promotion implements AutoCloseable {
             try {
                 lock = SiteLocks.take(directory, SiteLocks.PROMOTE);
             } catch (final StoreException e) {
-                if (control.state().members == null) {
+                if (!sharesLock) {
                     throw e;
                 }
                 return; // the site has just come first
@@ -289,6 +314,6 @@ public final class Promotion implements AutoCloseable {
     /** Withdraws the request. If the original has handed over already, the site still finishes. */
     @Override
     public void close() {
-        CloseHelper.quietCloseAll(lock, control);
+        CloseHelper.quietCloseAll(ofList, lock, control);
     }
 }

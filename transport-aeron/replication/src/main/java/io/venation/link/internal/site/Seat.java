@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Applies the rules of automatic failover to one open journal. They keep this invariant: each member of the recorded set has each message
@@ -29,6 +30,9 @@ import java.util.UUID;
  * </ol>
  */
 final class Seat {
+    /** An original that was heard within this time can hand over. */
+    private static final long HEARD_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
     private final SiteStream stream;
     private final JournalControl control;
     private final Arbitration.Settings settings;
@@ -173,6 +177,11 @@ final class Seat {
         return isRecorded() ? 0 : nowNs - servedNs;
     }
 
+    /** Returns whether another site is the recorded original, and can hand over. */
+    boolean hearsOtherOriginal(final long nowNs) {
+        return isCurrent() && !isNamedOriginal() && !leads() && unservedNs(nowNs) < HEARD_NS;
+    }
+
     /** Returns whether this original cannot make its frames durable, or lacks some. */
     boolean isFailing() {
         return watch.diskStalledNs() >= settings.silenceNs()
@@ -237,7 +246,19 @@ final class Seat {
             return known.withSet(0, awaited);
         }
         awaited.addAll(row.without(tag));
-        return known.withSet(isCurrent() ? row.members().size() : known.size(), awaited);
+        return known.withSet(isCurrent() ? workingSize() : known.size(), awaited);
+    }
+
+    /** A silent member stays in a set of the minimum size. It then does not count, so that the writers are refused. */
+    private int workingSize() {
+        final int size = row.members().size();
+        final int working =
+                size - (int) row.without(tag).stream().filter(this::isSilent).count();
+        return working < settings.minimum() ? working : size;
+    }
+
+    private boolean isSilent(final long site) {
+        return watch.stalledNs(site) >= settings.silenceNs();
     }
 
     private boolean mayStopAwaiting(final boolean isConfirmed) {
@@ -355,8 +376,7 @@ final class Seat {
 
     private Row renewal() {
         final UUID epochId = row.epochId();
-        joining.keySet()
-                .removeIf(site -> row.members().contains(site) || watch.stalledNs(site) >= settings.silenceNs());
+        joining.keySet().removeIf(site -> row.members().contains(site) || isSilent(site));
         final List<Long> members = new ArrayList<>(row.members());
         joining.forEach((site, end) -> {
             if (hasCaughtUp(site, end)) {
@@ -364,8 +384,7 @@ final class Seat {
             }
         });
         for (final long member : row.without(tag)) { // below the minimum, the member is worth more as a successor
-            if ((watch.stalledNs(member) >= settings.silenceNs() || watch.isBarred(member))
-                    && members.size() > settings.minimum()) {
+            if ((isSilent(member) || watch.isBarred(member)) && members.size() > settings.minimum()) {
                 members.remove(Long.valueOf(member));
             }
         }

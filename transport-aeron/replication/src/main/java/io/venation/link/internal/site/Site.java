@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /** Serves the journals of a site, keeps a connection to each peer, and lets each stream take its role. One thread. */
@@ -41,8 +42,13 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
             return true;
         }
 
-        /** Adds a stream that the arbiter knows, if this site can get more streams. */
+        /** Adds a stream that the owner has, if this site can get more streams. */
         default void add(final String name) throws IOException {}
+
+        /** Returns the parent of all streams if they move together, and otherwise null. */
+        default Path together() {
+            return null;
+        }
     }
 
     /** A site to which this one connects. The name is for the user. */
@@ -89,6 +95,12 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     /** Null without an arbiter. */
     final Arbitration arbitration;
 
+    /** Null if each stream has its own original. */
+    final Ownership ownership;
+
+    /** The directory of the {@link StreamList}, or null. */
+    private final Path listDirectory;
+
     final List<Link> links = new ArrayList<>();
 
     /** The connections that have reported, in both directions. */
@@ -114,6 +126,9 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
         this.options = options;
         source = new Source(env, this, options.log());
         arbitration = options.arbitration() == null ? null : new Arbitration(this, options.arbitration());
+        final Path parent = arbitration == null ? options.directories().together() : null;
+        listDirectory = parent == null ? null : parent.resolve(StreamList.NAME);
+        ownership = parent == null ? arbitration : new Together(this);
         try {
             for (final Peer peer : peers) {
                 links.add(new Link(peer.name(), new Sink(env, peer.dialer(), this, options.log())));
@@ -133,11 +148,20 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
         return source;
     }
 
+    /** The list comes last, because its first decision depends on the other streams. */
+    List<Path> directories() throws IOException {
+        final List<Path> streamDirectories = options.directories().list();
+        return listDirectory == null
+                ? streamDirectories
+                : Stream.concat(streamDirectories.stream(), Stream.of(listDirectory))
+                        .toList();
+    }
+
     /** Opens and closes streams, so that they are the listed ones. */
     void list(final long nowNs) throws IOException {
         listedNs = nowNs;
         faultCount = 0;
-        final List<Path> directories = options.directories().list();
+        final List<Path> directories = directories();
         final List<String> listed =
                 directories.stream().map(LinkProtocol::streamName).toList();
         if (listed.equals(names)) {
@@ -182,7 +206,7 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
                 }
             }
         }
-        work += arbitration == null ? 0 : arbitration.doWork(nowNs);
+        work += ownership == null ? 0 : ownership.doWork(nowNs);
         final long before = version;
         if (hasNews || nowNs - decidedNs >= DECISION_NS) {
             hasNews = false;
@@ -196,6 +220,11 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
 
     Collection<SiteStream> streams() {
         return streams.values();
+    }
+
+    /** Returns null if this site has no such directory. */
+    SiteStream stream(final String name) {
+        return streams.get(name);
     }
 
     /** Leaves the in-sync sets of a running original, so that its writers need not wait. Call it after the close. */
@@ -278,8 +307,8 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     public void close() {
         if (arbitration != null) {
             arbitration.prepareDeparture();
-            arbitration.close();
         }
+        CloseHelper.close(ownership);
         CloseHelper.quietCloseAll(streams.values());
         streams.clear();
         links.forEach(link -> link.sink().close());

@@ -7,6 +7,7 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.PeerStatus;
+import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Members;
@@ -47,6 +48,11 @@ final class SiteStream implements AutoCloseable {
 
     /** A switchover has no original for a shorter time. */
     private static final long NO_ORIGINAL_NS = TimeUnit.SECONDS.toNanos(5);
+
+    @FunctionalInterface
+    interface Step {
+        void run() throws IOException;
+    }
 
     final Site site;
     final String name;
@@ -100,8 +106,29 @@ final class SiteStream implements AutoCloseable {
         return streamId.equals(createdId);
     }
 
+    /** Returns null without an open journal. */
+    UUID streamId() {
+        return isOpen() ? served.control.header().streamId() : null;
+    }
+
+    private boolean isOpen() {
+        return served != null && served.loss() == null;
+    }
+
+    boolean isWritable() {
+        return isOpen() && served.control.state().isWritable();
+    }
+
+    boolean isList() {
+        return site.ownership instanceof Together && name.equals(StreamList.NAME);
+    }
+
+    Retention retention() {
+        return isList() ? Retention.ALL : site.options.retention();
+    }
+
     Seat seat() {
-        return served == null || served.loss() != null ? null : seat;
+        return isOpen() ? seat : null;
     }
 
     /** Returns for how long this site has known no working original. */
@@ -129,9 +156,20 @@ final class SiteStream implements AutoCloseable {
         }
     }
 
+    /** Logs the error of a step, so that one disk stops no other stream. */
+    void attempt(final Step step) {
+        try {
+            step.run();
+        } catch (final IOException e) {
+            logOnce(FileErrors.describe(directory, e));
+        } catch (final UncheckedIOException e) {
+            logOnce(FileErrors.describe(directory, e.getCause()));
+        }
+    }
+
     /** Throws for a mistake of the user. The site outlasts other errors, because its other streams must run. */
     void openAtStart() throws IOException {
-        if (site.options.directories().isRequired(directory) && !JournalDirectory.hasJournal(directory)) {
+        if ((isList() || site.options.directories().isRequired(directory)) && !JournalDirectory.hasJournal(directory)) {
             PrivateFiles.claim(directory, StoreFiles.PLAIN::forceDirectory);
         }
         if (SiteLocks.isHeld(directory, SiteLocks.RUN)) {
@@ -200,25 +238,25 @@ final class SiteStream implements AutoCloseable {
     boolean allows(final Order order) {
         return site.options.allows(order)
                 || orders.contains(order)
-                || (seat() != null
-                        && (order == Order.REWIND ? seat.mustYield() : order == Order.RESTART && seat.mayRestart()));
+                || (site.ownership != null && site.ownership.allows(this, order));
     }
 
-    /** With an arbiter, only the owner creates streams. It also does that for a peer that wants to. */
-    private boolean isCreationWanted() {
-        if (site.arbitration == null) {
-            return allows(Order.CREATE);
-        }
-        return site.arbitration.mayCreate(name)
+    /** An owner also creates a stream for a peer that wants to. */
+    boolean isCreationAsked() {
+        return report.kind() != Report.Kind.UNKNOWN
                 && (allows(Order.CREATE)
                         || site.links.stream().map(this::reportOf).anyMatch(this::yieldsCreation));
+    }
+
+    private boolean isCreationWanted() {
+        return site.ownership == null ? allows(Order.CREATE) : site.ownership.mayCreate(name) && isCreationAsked();
     }
 
     private boolean yieldsCreation(final Report answer) {
         return answer != null
                 && answer.kind() == Report.Kind.CREATING
-                && site.arbitration != null
-                && site.arbitration.ownsStreams();
+                && site.ownership != null
+                && site.ownership.precedes(name, answer);
     }
 
     private boolean isChanged(final SiteState state) {
@@ -232,8 +270,7 @@ final class SiteStream implements AutoCloseable {
             close();
         }
         if (served == null && JournalDirectory.hasJournal(directory)) {
-            served = site.source.add(
-                    new SourceStream.Options(directory, site.options.retention(), site.options.log()), false);
+            served = site.source.add(new SourceStream.Options(directory, retention(), site.options.log()), false);
             decided = served.control.state();
             log(role(decided));
             identityNs = site.env.clock().nanoTime();
@@ -256,9 +293,8 @@ final class SiteStream implements AutoCloseable {
     private boolean mayCreate() {
         for (final Site.Link link : site.links) {
             final Report answer = reportOf(link);
-            // The record of an arbiter lists all streams, so its owner need not wait for a peer.
-            final boolean isOwner = site.arbitration != null && site.arbitration.ownsStreams();
-            if (answer == null ? !isOwner : answer.kind() != Report.Kind.NOTHING && !yieldsCreation(answer)) {
+            final boolean isNew = site.ownership != null && site.ownership.isNew(name);
+            if (answer == null ? !isNew : answer.kind() != Report.Kind.NOTHING && !yieldsCreation(answer)) {
                 if (answer == null || answer.kind() != Report.Kind.JOURNAL) {
                     logOnce("--create waits, because " + link.name()
                             + (answer == null
@@ -297,8 +333,8 @@ final class SiteStream implements AutoCloseable {
         final Report other = exchange.received(name);
         return other != null
                         && other.journal() != null
-                        && site.arbitration != null
-                        && site.arbitration.isDeleted(other.journal().streamId())
+                        && site.ownership != null
+                        && site.ownership.isDeleted(other.journal().streamId())
                 ? Report.of(other.site(), Report.Kind.NOTHING)
                 : other;
     }
@@ -312,8 +348,8 @@ final class SiteStream implements AutoCloseable {
         if (!role(state).equals(role(decided))) {
             log(role(state));
             logged.clear();
-            if (site.arbitration != null) {
-                site.arbitration.hurry();
+            if (site.ownership != null) {
+                site.ownership.hurry();
             }
             served.control.peers().stream()
                     .filter(peer -> peer.alert() == Alert.NEEDS_REWIND)
@@ -346,7 +382,7 @@ final class SiteStream implements AutoCloseable {
         if (lock == null || lockKeys == null || !lockKeys.equals(SiteLocks.keys(directory))) {
             CloseHelper.quietClose(lock);
             lock = null;
-            if (site.options.directories().list().contains(directory)) {
+            if (site.directories().contains(directory)) {
                 lock = SiteLocks.takeForService(directory);
                 lockKeys = SiteLocks.keys(directory);
             }
@@ -405,7 +441,7 @@ final class SiteStream implements AutoCloseable {
     }
 
     private int arbiterName() {
-        return site.arbitration == null ? 0 : site.arbitration.settings.name();
+        return site.ownership == null ? 0 : site.ownership.mark();
     }
 
     private void compareArbiters(final Peer peer, final Report other) {
@@ -490,8 +526,7 @@ final class SiteStream implements AutoCloseable {
     BooleanSupplier catchUp() {
         final long written = served == null ? 0 : served.control.written();
         final long startMs = site.env.epochClock().time() + TimeUnit.NANOSECONDS.toMillis(LinkProtocol.BEAT_NS);
-        return () -> served != null
-                && served.loss() == null
+        return () -> isOpen()
                 && (served.control.state().isWritable()
                         ? site.links.isEmpty()
                                 || served.control.peers().stream()
@@ -506,8 +541,8 @@ final class SiteStream implements AutoCloseable {
     @Override
     public void close() {
         following.stop();
-        if (site.arbitration != null) {
-            site.arbitration.onClosed(this);
+        if (site.ownership != null) {
+            site.ownership.onClosed(this);
         }
         if (served != null) {
             openNs = site.env.clock().nanoTime();

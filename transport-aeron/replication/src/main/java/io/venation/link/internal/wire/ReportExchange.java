@@ -8,6 +8,7 @@ import io.venation.journal.internal.Fields;
 import io.venation.session.ControlText;
 import io.venation.session.ControlWriter;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,6 +85,11 @@ public final class ReportExchange {
     /** Returns the peer's last report of a stream, or null. */
     public Report received(final String stream) {
         return received.get(stream);
+    }
+
+    /** Returns the last reports of all streams, by their names. */
+    public Map<String, Report> received() {
+        return Collections.unmodifiableMap(received);
     }
 
     void onMessage(final SiteReportDecoder message) {

@@ -10,14 +10,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Defines the options with which a command reaches etcd. */
-final class ArbiterLogin {
+public final class ArbiterLogin {
     private static final int LOGIN_LIMIT = 4_096;
 
     @Spec(Spec.Target.MIXEE)
@@ -49,12 +51,25 @@ final class ArbiterLogin {
             description = "Log in at the arbiter. The file has one line, USER:PASSWORD.")
     private Path login;
 
-    boolean isGiven() {
-        return issuers != null || certificate != null || key != null || login != null;
+    public boolean isGiven() {
+        return !arguments().isEmpty();
+    }
+
+    /** Returns the given options, for another command. */
+    public List<String> arguments() {
+        final Map<String, Path> files = new TreeMap<>();
+        files.put("--arbiter-ca=", issuers);
+        files.put("--arbiter-cert=", certificate);
+        files.put("--arbiter-key=", key);
+        files.put("--arbiter-login=", login);
+        return files.entrySet().stream()
+                .filter(file -> file.getValue() != null)
+                .map(file -> file.getKey() + file.getValue())
+                .toList();
     }
 
     /** Reads the files. */
-    Failover failover(final URI arbiter, final int minInSync, final Duration silence) throws IOException {
+    public Failover failover(final URI arbiter, final int minInSync, final Duration silence) throws IOException {
         if (key != null && certificate == null) {
             throw new ParameterException(spec.commandLine(), "--arbiter-key: needs --arbiter-cert");
         }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description =
-                "Delete a stream at this site, with its consumers and tails. `link run --all-in` can keep running. The other sites keep the stream, unless they have an arbiter.",
+                "Delete a stream at this site, with its consumers and tails. `link run --all-in` can keep running. The other sites keep the stream, unless they run with --together or an arbiter.",
         footer = {"", "Example:", "  venation link delete /srv/streams/prices"})
 public final class LinkDeleteCommand extends StorageCommand {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -38,7 +38,7 @@ public final class LinkDeleteCommand extends StorageCommand {
     @Override
     protected int run() throws IOException {
         final Deletion deletion = new Deletion(directory, SystemNanoClock.INSTANCE);
-        final boolean reachesAllSites = deletion.needsArbiter();
+        final boolean reachesAllSites = deletion.needsOrder();
         final String name = LinkSource.streamName(directory);
         final String question = "Delete all messages of " + PrintableText.of(name)
                 + (reachesAllSites ? " at all sites" : " at this site") + "? [y/N] ";

@@ -8,6 +8,7 @@ import io.venation.journal.JournalControl;
 import io.venation.link.LinkSource;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.site.Retirement;
+import io.venation.link.internal.site.StreamList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,6 +44,10 @@ public final class LinkForgetCommand extends StorageCommand {
             if (Retirement.forget(journal, site)) {
                 streams.add(LinkSource.streamName(journal));
             }
+        }
+        final Path list = directory.resolve(StreamList.NAME);
+        if (JournalSearch.isJournal(list)) {
+            Retirement.forget(list, site);
         }
         if (streams.isEmpty()) {
             throw new CommandFailure(

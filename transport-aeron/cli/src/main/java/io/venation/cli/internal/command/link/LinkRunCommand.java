@@ -68,6 +68,12 @@ public final class LinkRunCommand extends StorageCommand {
     private Path parent;
 
     @Option(
+            names = "--together",
+            description =
+                    "With --all-in: give all streams one original, and create and delete them at all sites. Give it to each site. --arbiter implies it.")
+    private boolean isTogether;
+
+    @Option(
             names = "--listen",
             paramLabel = "HOST:PORT",
             defaultValue = "127.0.0.1:40914",
@@ -196,6 +202,10 @@ public final class LinkRunCommand extends StorageCommand {
         if (directories.isEmpty() && parent == null) {
             throw new ParameterException(spec().commandLine(), "give the directory of a stream, or --all-in PARENT");
         }
+        if (isTogether && arbiter == null && (parent == null || !directories.isEmpty())) {
+            throw new ParameterException(
+                    spec().commandLine(), "--together: needs --all-in PARENT, and no other directory");
+        }
         final Failover failover = failover();
         final SequencedMap<String, LinkSink.Source> sources = new LinkedHashMap<>();
         KeyDirectory keys = network.keys(listen, "read and change the streams");
@@ -208,7 +218,7 @@ public final class LinkRunCommand extends StorageCommand {
                             .of(address.node()));
         }
         final SessionEndpoint endpoint = listen.toListen();
-        final SiteDirectories streams = new SiteDirectories(directories, parent);
+        final SiteDirectories streams = new SiteDirectories(directories, parent, isTogether ? parent : null);
         final List<Path> first = streams.list();
         final String ownName = name != null
                 ? name

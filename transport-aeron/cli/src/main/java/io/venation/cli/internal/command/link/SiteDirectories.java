@@ -14,8 +14,9 @@ import java.util.stream.Stream;
  *
  * @param named  the directories of the command line.
  * @param parent the value of {@code --all-in}, or null.
+ * @param together the same with {@code --together}, otherwise null.
  */
-record SiteDirectories(List<Path> named, Path parent) implements LinkSite.Directories {
+record SiteDirectories(List<Path> named, Path parent, Path together) implements LinkSite.Directories {
     @Override
     public List<Path> list() throws IOException {
         return parent == null

@@ -10,7 +10,13 @@ import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.SiteState;
+import io.venation.link.Failover;
+import io.venation.link.internal.arbiter.Arbiter;
+import io.venation.link.internal.arbiter.ArbiterRecord;
+import io.venation.link.internal.arbiter.EtcdArbiter;
+import io.venation.link.internal.arbiter.RecordClient;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -133,7 +139,8 @@ final class AutomaticFailoverTest {
 
     @Test
     void shouldContinueWithoutTheArbiterAndNotPromoteASiteThatHasLeft() throws Exception {
-        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false)) {
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false);
+                Arbiter arbiter = new EtcdArbiter(Failover.of(URI.create(etcd.url()), null))) {
             try (Forked a = start("a", etcd)) {
                 try (Forked b = start("b", etcd)) {
                     createStreams(a, b);
@@ -143,9 +150,15 @@ final class AutomaticFailoverTest {
                     etcd.start();
                     a.waitFor(() -> a.err().contains("the arbiter works again"));
 
+                    final ArbiterRecord older =
+                            ArbiterRecord.decode(arbiter.read().join());
                     final long generation = generation();
                     etcd.control("del /shop");
                     a.waitFor(() -> generation() > generation && leads("a", 2) && isMember("b"));
+
+                    final long current = generation();
+                    RecordClient.change(arbiter, _ -> older).join();
+                    a.waitFor(() -> generation() > current && leads("a", 2) && isMember("b"));
 
                     assertContains("is paused", arbiter(etcd.url() + " --pause").out());
                     a.waitFor(() -> at("b/orders").out("status").contains("failover is paused"));
@@ -164,6 +177,43 @@ final class AutomaticFailoverTest {
                 write("b", "three");
                 assertEquals("one\nthree\n", at("b/orders").out("read"));
             }
+        }
+    }
+
+    @Test
+    void shouldRefuseWritersBelowTheMinimumAndDropAForgottenMember() throws Exception {
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false)) {
+            final String options = " --arbiter " + etcd.url() + " --min-in-sync 2";
+            try (Forked a = start("a", options)) {
+                try (Forked b = start("b", options)) {
+                    createStreams(a, b);
+                    b.process().destroyForcibly().waitFor();
+                }
+                at("a/orders").write("write --lines", "one");
+                a.waitFor(() -> at("a/orders").out("status").contains("has 1 of the 2 sites"));
+                assertContains("orders: 2 sites", arbiter(etcd.url()).out());
+                try (Forked b = start("b", options)) {
+                    a.waitFor(() -> leads("a", 2));
+                    write("a", "two");
+                    b.process().destroyForcibly().waitFor();
+                }
+            }
+            try (Forked a = start("a", etcd)) {
+                a.waitFor(() -> at("a").run("forget " + addresses.get("b"), "").exitCode() == 0);
+                a.waitFor(() -> leads("a", 1));
+                write("a", "three");
+            }
+        }
+    }
+
+    @Test
+    void shouldPassATrialAndRemoveItsKey() throws Exception {
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false)) {
+            etcd.control("put /shop other");
+            final CommandRun run = Forked.run(("try link --port 0 --faults 2 --arbiter " + etcd.url()).split(" "));
+            assertEquals(0, run.exitCode(), run::toString);
+            assertContains("site B is the original, and all sites are in sync", run.out());
+            assertEquals("/shop\nother\n", etcd.control("get --prefix /"));
         }
     }
 

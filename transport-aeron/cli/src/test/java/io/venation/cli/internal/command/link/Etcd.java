@@ -9,19 +9,19 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Runs one member of etcd on loopback, with TLS and client certificates or without TLS. */
-final class Etcd implements AutoCloseable {
+/** Runs one member of etcd on loopback, without TLS or with the certificates and settings of the guide. */
+public final class Etcd implements AutoCloseable {
     private final Path folder;
     private final boolean hasTls;
     private final String address;
     private final String peerAddress = "http://" + FreePort.findAddress();
     private Process process;
 
-    Etcd(final Path folder, final boolean hasTls) throws Exception {
+    public Etcd(final Path folder, final boolean hasTls) throws Exception {
         assumeTrue(
                 Stream.of("etcd", "etcdctl", "openssl").allMatch(Etcd::isInstalled),
                 "skipped: needs etcd, etcdctl and openssl");
@@ -29,10 +29,24 @@ final class Etcd implements AutoCloseable {
         this.hasTls = hasTls;
         address = (hasTls ? "https://" : "http://") + FreePort.findAddress();
         if (hasTls) {
-            run("openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj /O=test"
-                    + " -addext subjectAltName=IP:127.0.0.1");
+            for (final String command : fromGuide("openssl req .*")) {
+                run(command);
+            }
         }
         start();
+    }
+
+    private List<String> fromGuide(final String pattern) throws IOException {
+        final String guide =
+                Files.readString(Path.of(System.getProperty("venation.root"), "docs/operating/automatic-failover.md"));
+        return Pattern.compile(pattern)
+                .matcher(guide)
+                .results()
+                .map(match -> match.group()
+                        .replace("https://10.0.0.3:2379", address)
+                        .replace("/etc/etcd", folder.toString())
+                        .replace("/etc/venation", folder.toString()))
+                .toList();
     }
 
     static boolean isInstalled(final String program) {
@@ -42,16 +56,13 @@ final class Etcd implements AutoCloseable {
 
     void start() throws Exception {
         final Path log = folder.resolve("log");
-        final List<String> words = new ArrayList<>(List.of(("etcd --data-dir data --listen-client-urls " + address
-                        + " --advertise-client-urls " + address + " --listen-peer-urls " + peerAddress
+        final ProcessBuilder builder = new ProcessBuilder(("etcd --data-dir data --listen-peer-urls " + peerAddress
                         + " --initial-advertise-peer-urls " + peerAddress + " --initial-cluster default=" + peerAddress)
-                .split(" ")));
-        if (hasTls) {
-            words.addAll(List.of(
-                    "--cert-file=cert.pem", "--key-file=key.pem", "--trusted-ca-file=cert.pem", "--client-cert-auth"));
+                .split(" "));
+        for (final String setting : fromGuide(hasTls ? "ETCD_.*" : "ETCD_\\w+_URLS=.*")) {
+            builder.environment().put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
         }
-        process = new ProcessBuilder(words)
-                .directory(folder.toFile())
+        process = builder.directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
@@ -61,31 +72,28 @@ final class Etcd implements AutoCloseable {
         }
     }
 
-    String url() {
+    public String url() {
         return address + "/shop";
     }
 
     /** Returns the options of a client after the URL. */
-    String login() {
-        final Path certificate = folder.resolve("cert.pem");
-        return hasTls
-                ? " --arbiter-ca " + certificate + " --arbiter-cert " + certificate + " --arbiter-key "
-                        + folder.resolve("key.pem")
-                : "";
+    String login() throws IOException {
+        return hasTls ? fromGuide(" --arbiter-ca /[^']*").getFirst() : "";
     }
 
     /** Runs a command of etcdctl. It needs a member without TLS. */
-    void control(final String command) throws Exception {
-        run("etcdctl --endpoints " + address + " " + command);
+    String control(final String command) throws Exception {
+        return run("etcdctl --endpoints " + address + " " + command);
     }
 
-    private void run(final String command) throws IOException, InterruptedException {
+    private String run(final String command) throws IOException, InterruptedException {
         final Process tool = new ProcessBuilder(command.split(" "))
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .start();
         final String output = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, tool.waitFor(), output);
+        return output;
     }
 
     void stop() {

@@ -1,0 +1,35 @@
+package io.venation.link.internal.site;
+
+import io.venation.link.internal.wire.Report;
+import java.util.UUID;
+
+/** Keeps all streams of a link at one site, the <i>owner</i>, which alone creates and deletes streams. One thread. */
+interface Ownership extends AutoCloseable {
+    /** Returns the value that the reports of all sites must have in common. It is not 0. */
+    int mark();
+
+    /** Returns whether a stream may take a step without an order of the operator. */
+    boolean allows(SiteStream stream, Order order);
+
+    /** Returns whether this site may create a stream that no peer has. */
+    boolean mayCreate(String name);
+
+    /** Returns whether no site can have a stream, so that its creation need not wait for a silent peer. */
+    boolean isNew(String name);
+
+    /** Returns whether this site comes before a peer that wants to create a stream. */
+    boolean precedes(String name, Report peer);
+
+    boolean isDeleted(UUID streamId);
+
+    /** Returns the work done. */
+    int doWork(long nowNs);
+
+    /** Makes the next turn due, because a role has changed. */
+    void hurry();
+
+    void onClosed(SiteStream stream);
+
+    @Override
+    void close();
+}

@@ -1,0 +1,202 @@
+package io.venation.link.internal.site;
+
+import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
+import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.Watermark;
+import io.venation.link.internal.JournalSearch;
+import io.venation.link.internal.wire.Report;
+import io.venation.link.internal.wire.ReportExchange;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
+
+/**
+ * Keeps the streams together without an arbiter. The owner is the original of the {@link StreamList}, and each {@link Promotion} moves that
+ * stream first. A creation or deletion acts when its entry is acknowledged, so an original that was replaced changes nothing. One thread.
+ */
+final class Together implements Ownership {
+    /** The mark of an arbiter is odd. */
+    private static final int MARK = 2;
+
+    private static final long TURN_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final Site site;
+    private final Catalog catalog;
+    private final Gathering gathering = new Gathering();
+
+    /** The streams without a journal that this owner has added to the list. */
+    private final Set<String> added = new HashSet<>();
+
+    /** Null without a journal. */
+    private StreamList list;
+
+    private long turnNs;
+
+    Together(final Site site) {
+        this.site = site;
+        catalog = new Catalog(site);
+        turnNs = site.env.clock().nanoTime() - TURN_NS;
+    }
+
+    @Override
+    public int mark() {
+        return MARK;
+    }
+
+    private boolean isOwner() {
+        return list != null && site.stream(StreamList.NAME).isWritable();
+    }
+
+    /** The list begins at a site that has the original of a stream, or wants to create one. */
+    @Override
+    public boolean allows(final SiteStream stream, final Order order) {
+        return stream.isList()
+                && (order == Order.REWIND
+                        || (order == Order.CREATE
+                                && site.streams().stream()
+                                        .anyMatch(other ->
+                                                !other.isList() && (other.isWritable() || other.allows(order)))));
+    }
+
+    @Override
+    public boolean mayCreate(final String name) {
+        return name.equals(StreamList.NAME) || (isOwner() && list.names().contains(name));
+    }
+
+    @Override
+    public boolean isNew(final String name) {
+        return added.contains(name);
+    }
+
+    @Override
+    public boolean precedes(final String name, final Report peer) {
+        return name.equals(StreamList.NAME) ? site.options.name().compareTo(peer.site()) < 0 : isOwner();
+    }
+
+    @Override
+    public boolean isDeleted(final UUID streamId) {
+        return list != null && list.isDeleted(streamId);
+    }
+
+    @Override
+    public void hurry() {
+        turnNs -= TURN_NS;
+    }
+
+    @Override
+    public int doWork(final long nowNs) {
+        if (nowNs - turnNs < TURN_NS) {
+            return 0;
+        }
+        turnNs = nowNs;
+        final SiteStream own = site.stream(StreamList.NAME);
+        if (own.streamId() != null) {
+            own.attempt(() -> follow(own, nowNs));
+        }
+        added.removeIf(name ->
+                !isOwner() || site.stream(name) == null || site.stream(name).streamId() != null);
+        for (final SiteStream stream : site.streams()) {
+            stream.attempt(() -> gathering.pull(stream, stream.isWritable(), isWanted(stream), nowNs));
+        }
+        return 0;
+    }
+
+    private void follow(final SiteStream own, final long nowNs) throws IOException {
+        list = list == null ? new StreamList(own.directory, site.env.kernels()) : list;
+        final JournalControl control = own.served.control;
+        if (isOwner()) {
+            control.requireSites(site.links.isEmpty() ? 0 : 1, true);
+        }
+        list.update();
+        catalog.follow(list.names(), nowNs);
+        // An entry that waits for a peer would act at an unknown time.
+        if (isOwner()
+                && list.isComplete()
+                && (site.links.isEmpty()
+                        || Watermark.isAlone(control.state())
+                        || control.peers().stream().anyMatch(PeerStatus::isStreaming))) {
+            append(own);
+        }
+    }
+
+    private void append(final SiteStream own) throws IOException {
+        final List<String> entries = new ArrayList<>();
+        final Set<String> wanted = new HashSet<>();
+        for (final SiteStream stream : site.streams()) {
+            final UUID streamId = stream.streamId();
+            if (stream.isList() || (streamId != null && isDeleted(streamId))) {
+                continue;
+            }
+            if (stream.isWritable() && stream.allows(Order.DELETE)) {
+                entries.add(StreamList.deletion(stream.name, streamId));
+            } else if (!list.names().contains(stream.name)
+                    && (streamId != null || (stream.isCreationAsked() && wanted.add(stream.name)))) {
+                entries.add(StreamList.creation(stream.name));
+            }
+        }
+        onlyAtPeers().forEach(name -> entries.add(StreamList.creation(name)));
+        if (!entries.isEmpty()) {
+            try (FrameJournal journal = own.openJournal()) {
+                StreamList.append(journal, site.env.kernels(), entries);
+            }
+            added.addAll(wanted);
+        }
+    }
+
+    /** Returns the unlisted streams whose original is a peer, such as those from before the list. */
+    private Set<String> onlyAtPeers() {
+        final Set<String> names = new TreeSet<>();
+        for (final ReportExchange exchange : site.exchanges) {
+            exchange.received().forEach((name, report) -> {
+                if (site.stream(name) == null
+                        && !list.names().contains(name)
+                        && isPartner(report)
+                        && !isDeleted(report.journal().streamId())
+                        && JournalSearch.isStreamName(name)
+                        && site.env.trust().mayPromote(exchange.peer(), name)) {
+                    names.add(name);
+                }
+            });
+        }
+        return names;
+    }
+
+    /** A site without {@code --together} keeps its streams. */
+    private static boolean isPartner(final Report report) {
+        return report.journal() != null
+                && report.journal().isOriginal()
+                && report.inquiry().arbiter() == MARK;
+    }
+
+    private boolean isWanted(final SiteStream stream) {
+        return isOwner()
+                && stream.streamId() != null
+                && !stream.isWritable()
+                && site.links.stream()
+                        .map(stream::reportOf)
+                        .filter(Objects::nonNull)
+                        .anyMatch(Together::isPartner);
+    }
+
+    @Override
+    public void onClosed(final SiteStream stream) {
+        gathering.stop(stream);
+        if (stream.isList()) {
+            CloseHelper.quietClose(list);
+            list = null;
+        }
+    }
+
+    @Override
+    public void close() {
+        catalog.close();
+    }
+}
