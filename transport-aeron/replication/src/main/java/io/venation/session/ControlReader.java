@@ -8,6 +8,7 @@ import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.hashing.Blake3;
 import io.venation.hashing.FrameKernels;
+import io.venation.session.internal.Images;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -64,7 +65,7 @@ public final class ControlReader {
      * @throws SessionException if a message fails verification or the consumer rejects it.
      */
     public int poll(final int messageLimit) {
-        final int fragments = image.controlledPoll(assembler, messageLimit);
+        final int fragments = Images.poll(image, assembler, messageLimit);
         if (failure != null) {
             throw failure;
         }

@@ -81,7 +81,10 @@ public final class ControlWriter implements AutoCloseable {
      */
     public int flush() {
         if (pendingLength > 0) {
-            final long result = publication.offer(buffer, 0, pendingLength);
+            long result = publication.offer(buffer, 0, pendingLength);
+            if (result == Publication.ADMIN_ACTION) { // a term has ended, and no signal follows
+                result = publication.offer(buffer, 0, pendingLength);
+            }
             if (result < 0) {
                 final boolean again = result == Publication.BACK_PRESSURED || result == Publication.ADMIN_ACTION;
                 return again ? 0 : (int) result;

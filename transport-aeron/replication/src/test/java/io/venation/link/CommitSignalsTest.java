@@ -42,6 +42,8 @@ import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -149,6 +151,15 @@ final class CommitSignalsTest {
     @EnumSource(names = ".*KEYS", mode = EnumSource.Mode.MATCH_ALL)
     void shouldCommitInAnEmbeddedSite(final Route route) throws Exception {
         prepare(route);
+        startEmbeddedSites();
+        commit(original);
+        assertEquals(141, count(copy, Metric.LINK_MESSAGES_TOTAL));
+        assertTrue(count(copy, Metric.LINK_FSYNC_SECONDS) > 50);
+        assertEquals(0, count(copy, Metric.LINK_COMMIT_SECONDS));
+        Turns.until(() -> count(original, Metric.LINK_COMMIT_SECONDS) == count(copy, Metric.LINK_DURABLE_FRAMES_TOTAL));
+    }
+
+    private void startEmbeddedSites() throws IOException {
         final LatticePlane a = own(LatticePlane.launch());
         final LatticePlane b = own(LatticePlane.launch());
         loads.addAll(List.of(LineLoad.of(a.aeron()), LineLoad.of(b.aeron())));
@@ -159,11 +170,17 @@ final class CommitSignalsTest {
                 List.of(),
                 LinkSite.Options.of(original).creating()));
         own(LinkEnd.site(b, keysB, FreePort.findAddress(), List.of("a"), LinkSite.Options.of(copy)));
-        commit(original);
-        assertEquals(141, count(copy, Metric.LINK_MESSAGES_TOTAL));
-        assertTrue(count(copy, Metric.LINK_FSYNC_SECONDS) > 50);
-        assertEquals(0, count(copy, Metric.LINK_COMMIT_SECONDS));
-        Turns.until(() -> count(original, Metric.LINK_COMMIT_SECONDS) == count(copy, Metric.LINK_DURABLE_FRAMES_TOTAL));
+    }
+
+    /** The commits pass the end of a term, the start of the sink's counters, and several signatures. */
+    @Test
+    @Tag("nightly")
+    void shouldCommitPastThePeriodicWork() throws Exception {
+        prepare(Route.UDP_WITH_KEYS);
+        startEmbeddedSites();
+        final LinkMessageWriter writer = openWithoutTimers(original);
+        commit(writer, 5_000);
+        assertEquals(5_001, writer.acknowledgedCount());
     }
 
     /** Returns a counter, or the number of the values in a histogram. */
@@ -176,12 +193,17 @@ final class CommitSignalsTest {
         }
     }
 
-    private void commit(final Path directory) throws Exception {
+    private LinkMessageWriter openWithoutTimers(final Path directory) throws Exception {
         final LinkMessageWriter writer =
                 own(LinkMessageWriter.open(directory, new Acknowledgement.Replicated(1), Retention.ALL));
         commit(writer, 1);
         Turns.until(() -> loads.stream().allMatch(LineLoad::isSignalled));
         Timers.prolong(TimeUnit.HOURS.toNanos(1));
+        return writer;
+    }
+
+    private void commit(final Path directory) throws Exception {
+        final LinkMessageWriter writer = openWithoutTimers(directory);
         commit(writer, 50);
         final Callable<Void> client = () -> commit(writer, 30);
         try (ExecutorService threads = Executors.newCachedThreadPool()) {

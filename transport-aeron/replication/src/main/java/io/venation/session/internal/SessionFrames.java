@@ -45,7 +45,7 @@ public class SessionFrames implements FrameStream {
     @Override
     public void pollFrames(final FrameBytes receiver) {
         this.receiver = receiver;
-        session.frameImage().controlledPoll(onFragment, FRAGMENT_LIMIT);
+        Images.poll(session.frameImage(), onFragment, FRAGMENT_LIMIT);
     }
 
     private Action onFragment(final DirectBuffer term, final int offset, final int length, final Header header) {

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 
@@ -35,7 +37,8 @@ final class SinkCounters implements AutoCloseable {
     };
 
     private final Aeron aeron;
-    private final Map<String, Counter[]> sinks = new HashMap<>();
+    /** The registration ids. A commit would have to wait if this thread waited for the driver. */
+    private final Map<String, long[]> sinks = new HashMap<>();
 
     SinkCounters(final Aeron aeron) {
         this.aeron = aeron;
@@ -52,7 +55,7 @@ final class SinkCounters implements AutoCloseable {
         }
         for (final String sink : List.copyOf(sinks.keySet())) {
             if (!values.containsKey(sink)) {
-                CloseHelper.quietCloseAll(sinks.remove(sink));
+                remove(sinks.remove(sink));
             }
         }
         values.forEach(this::set);
@@ -78,19 +81,25 @@ final class SinkCounters implements AutoCloseable {
     }
 
     private void set(final String sink, final long[] values) {
-        final Counter[] counters = sinks.computeIfAbsent(sink, _ -> new Counter[NAMES.length]);
+        final long[] ids = sinks.computeIfAbsent(
+                sink,
+                _ -> IntStream.range(0, NAMES.length)
+                        .mapToLong(i -> aeron.asyncAddCounter(TYPE_ID + i, NAMES[i] + ": " + sink))
+                        .toArray());
         for (int i = 0; i < NAMES.length; i++) {
-            if (counters[i] == null) {
-                counters[i] = aeron.addCounter(TYPE_ID + i, NAMES[i] + ": " + sink);
-            }
-            if (!counters[i].isClosed()) {
-                counters[i].setRelease(values[i]);
+            final Counter counter = aeron.getCounter(ids[i]);
+            if (counter != null && !counter.isClosed()) {
+                counter.setRelease(values[i]);
             }
         }
     }
 
+    private void remove(final long[] ids) {
+        CloseHelper.quietClose(() -> LongStream.of(ids).forEach(aeron::asyncRemoveCounter));
+    }
+
     @Override
     public void close() {
-        sinks.values().forEach(CloseHelper::quietCloseAll);
+        sinks.values().forEach(this::remove);
     }
 }

@@ -185,6 +185,7 @@ public final class HeadSigner implements AutoCloseable {
 
     /** Returns whether {@link #keep} may be called for a node. Each node has at most one pending statement, so it cannot fill the worker's queue. */
     public boolean isReadyFor(final String node) {
+        removeFinishedTasks();
         return !storeTasks.containsKey(node);
     }
 

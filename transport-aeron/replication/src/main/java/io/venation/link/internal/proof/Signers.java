@@ -28,8 +28,16 @@ public final class Signers implements AutoCloseable {
         if (env.keys() == null) {
             return null;
         }
-        signers.add(new HeadSigner(env.keys(), env.kernels(), env.clock(), directory, control, log, worker));
+        signers.add(new HeadSigner(env.keys(), env.kernels(), env.clock(), directory, control, log, this::execute));
         return signers.getLast();
+    }
+
+    /** A confirmation can be waiting behind the next statement of its site. */
+    private void execute(final Runnable task) {
+        worker.execute(() -> {
+            task.run();
+            env.turns().wake();
+        });
     }
 
     /** Waits until the worker has written the signatures of a signer, and closes it. Ignores null. */

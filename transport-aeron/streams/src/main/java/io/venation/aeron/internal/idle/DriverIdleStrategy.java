@@ -3,7 +3,6 @@ package io.venation.aeron.internal.idle;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.venation.aeron.internal.DriverInternals;
-import io.venation.internal.Timers;
 import io.venation.tuning.Profile;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -107,7 +106,7 @@ public final class DriverIdleStrategy implements IdleStrategy {
         if (load.isSignalled() && !load.hasSilentStreams() && (profileSleeps || sleeps())) {
             turns.awaitSignal(load.sleepNs(LINE_SLEEP_NS), wakeAgents);
         } else if (sleeps()) {
-            LockSupport.parkNanos(Timers.ns(load.batchNs(LINE_SLEEP_NS)));
+            LockSupport.parkNanos(load.batchNs(LINE_SLEEP_NS));
         } else {
             local.idle();
         }

@@ -143,6 +143,7 @@ public final class LineLoad {
         final double rate = (totalBytes - periodStartBytes) / elapsedNs;
         isBulk = roundTripNs >= LONG_ROUND_TRIP_NS && rate >= HEAVY_RATE && rate <= HIGHEST_BULK_RATE;
         final boolean wasLight = isLight;
+        final boolean wasSignalled = isSignalled();
         isLight = workCount.getAndSet(0) / elapsedNs < HEAVY_WORK_RATE
                 && rate < (roundTripNs < LONG_ROUND_TRIP_NS ? SHORT_HEAVY_RATE : HEAVY_RATE)
                 && hasAgents;
@@ -150,6 +151,9 @@ public final class LineLoad {
             hasSilentStreams = silent.exist();
         }
         isChanging &= nowNs - changeNs < PERIOD_NS;
+        if (wasSignalled != isSignalled()) {
+            wakeAll(); // a thread can have left work without a signal, or can sleep although none will come
+        }
         periodStartNs = nowNs;
         periodStartBytes = totalBytes;
     }
@@ -160,9 +164,13 @@ public final class LineLoad {
         if (!isChanging) {
             isChanging = true;
             services.wake(null);
-            agents.wake(null);
-            turns.wake();
+            wakeAll();
         }
+    }
+
+    private void wakeAll() {
+        agents.wake(null);
+        turns.wake();
     }
 
     boolean isLight() {
@@ -244,7 +252,7 @@ public final class LineLoad {
                 if (isSignalled()) {
                     turns.awaitDatagram(own, sleepNs(usualNs));
                 } else {
-                    own.park(batchNs(usualNs));
+                    own.pause(batchNs(usualNs));
                 }
             }
 

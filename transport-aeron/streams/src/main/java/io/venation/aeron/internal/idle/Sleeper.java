@@ -37,9 +37,15 @@ public final class Sleeper {
         return thread.isAlive();
     }
 
+    /** Waits for a wake-up. The timeout only serves events without one. */
     void park(final long timeoutNs) {
+        pause(Timers.ns(timeoutNs));
+    }
+
+    /** Sleeps for a time that is expected to pass. */
+    void pause(final long timeNs) {
         if (!isWoken.get()) {
-            LockSupport.parkNanos(Timers.ns(timeoutNs));
+            LockSupport.parkNanos(timeNs);
         }
         isWoken.getAndSet(false); // the next turn sees the work of all threads that have called wake
     }
