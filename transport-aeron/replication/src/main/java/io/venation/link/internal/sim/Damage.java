@@ -37,6 +37,10 @@ final class Damage {
 
     private long backupMs;
     private Reign backupReign;
+
+    /** Whether the directory has begun again since the backup, whose files then belong to another one. */
+    private boolean isEmptied;
+
     private Reign backupTwinReign;
 
     /** The time of the last damage to the control file or a segment. */
@@ -59,6 +63,7 @@ final class Damage {
             backupMs = world.soon(8_000);
             backupReign = host.holdings.reign;
             backupTwinReign = host.holdings.twinReign;
+            isEmptied = false;
             backup.clear();
             files().forEach(file -> backup.put(file, disk.read(file)));
         }
@@ -181,6 +186,7 @@ final class Damage {
     /** A segment from before a rewind has valid frames, which only another site can show to be wrong. */
     private boolean mayBeOlder(final String file) {
         return hasBackup()
+                && !isEmptied
                 && backup.containsKey(file)
                 && (!Holdings.isSegment(file)
                         || (Objects.equals(backupReign, host.holdings.reign)
@@ -190,13 +196,19 @@ final class Damage {
 
     /** A loss of power has the effect of a rewind on frames that were not durable. */
     private boolean hasLostMessages(final String file) {
+        final BitSet lost = lacking(file);
+        lost.andNot(host.holdings.everDurable);
+        return !lost.isEmpty();
+    }
+
+    /** Returns the messages that only the backup of a segment has. */
+    private BitSet lacking(final String file) {
         final BitSet lost = new BitSet();
         final BitSet present = new BitSet();
         world.messages.find(backup.get(file), lost);
         world.messages.find(disk.read(file), present);
         lost.andNot(present);
-        lost.andNot(host.holdings.everDurable);
-        return !lost.isEmpty();
+        return lost;
     }
 
     private boolean isAtPeer(final String file) {
@@ -226,6 +238,9 @@ final class Damage {
             return "zeroes from " + start;
         }
         if (kind == 3 && mayBeOlder(file)) {
+            host.holdings.hasStaleSegment |= Holdings.isSegment(file)
+                    && !Objects.equals(backupReign, host.holdings.reign)
+                    && !lacking(file).isEmpty();
             if (world.chance(50)) {
                 disk.replace(file, backup.get(file));
                 return "replaced by an older version";
@@ -256,7 +271,8 @@ final class Damage {
             prepare(true);
             world.trace(host + " gets an older directory");
             disk.delete(Host.DIRECTORY);
-            if (!world.hasService || world.chance(70)) {
+            isEmptied = world.hasService && !world.chance(70);
+            if (!isEmptied) {
                 backup.forEach(disk::replace);
             }
             world.roles.onRollback(host);

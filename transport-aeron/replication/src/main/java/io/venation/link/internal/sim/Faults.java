@@ -7,6 +7,8 @@ import java.util.Map;
 
 /** Causes the faults of a run, at random times. */
 final class Faults {
+    private static final long FORCES_MS = 3_000;
+
     private final World world;
     private final Operator operator;
     private final Damage damage;
@@ -49,6 +51,9 @@ final class Faults {
             case FSYNC -> {
                 world.trace(host + " fails its next forces");
                 host.disk.failForces(1 + world.random.nextInt(3));
+                if (world.nowMs() < host.holdings.hiddenUntilMs) { // the writer first repeats its forces
+                    host.holdings.hiddenUntilMs += FORCES_MS;
+                }
             }
             case FULL_DISK -> {
                 fullUntilMs.put(host, world.soon(1_500));

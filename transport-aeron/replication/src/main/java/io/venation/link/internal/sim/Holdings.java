@@ -33,6 +33,9 @@ final class Holdings {
 
     boolean isDamaged;
 
+    /** Whether it has got a segment from an earlier reign. Only an original can show that those frames are wrong. */
+    boolean hasStaleSegment;
+
     /** Whether its last source is a read-only site, or is behind one. */
     boolean isRelayed;
 
@@ -176,6 +179,12 @@ final class Holdings {
                         .filter(file -> file.startsWith(GAP_PREFIX))
                         .mapToLong(file -> Long.parseLong(file.substring(GAP_PREFIX.length())))
                         .noneMatch(gap -> gap >= start && gap <= sequence);
+    }
+
+    /** Returns the end of the frames with the messages that are durable here. */
+    long frameEnd() {
+        scan();
+        return present.isEmpty() ? 0 : messages.get(present.length() - 1).frameEnd;
     }
 
     long count() {

@@ -24,7 +24,7 @@ final class Operator {
     private long verifyMs;
     private long remedyMs = Long.MAX_VALUE;
     private int copyRemedyCount;
-    private boolean hasRemedied;
+    private int remedyCount;
 
     Operator(final World world) {
         this.world = world;
@@ -85,7 +85,8 @@ final class Operator {
                 && !world.siteAudit.hasTwinMessage(host)
                 && host.advises(CONFLICT);
         links.maintain(
-                host, !host.equals(original) && !host.isInDrill() && !hasWon && (world.arbiter == null || hasRemedied));
+                host,
+                !host.equals(original) && !host.isInDrill() && !hasWon && (world.arbiter == null || remedyCount > 0));
     }
 
     /** Starts to make a copy the original. After a forced promotion, the former one can continue for some time. */
@@ -139,7 +140,6 @@ final class Operator {
         }
         if (world.nowMs() >= remedyMs) {
             remedyMs = world.nowMs() + PATIENCE_MS;
-            hasRemedied = true;
             if (world.arbiter != null
                     && !world.setAudit.isWaived
                     && !world.has(LinkFault.DAMAGE)
@@ -175,6 +175,8 @@ final class Operator {
         final List<Host> others = world.hosts.stream()
                 .filter(host -> !host.equals(original) && !host.isDrilled)
                 .toList();
+        remedyCount++;
+        world.hosts.forEach(this::omitAwaitedPeer);
         if (isChainBlocked()) {
             connectAllSites();
         } else if (!original.holdings.isOriginal()
@@ -200,7 +202,7 @@ final class Operator {
 
         } else if (original.advises("promote --force` there")
                 && world.roles.isRolledBack()
-                && others.stream().anyMatch(host -> host.advises("has another history"))) {
+                && world.hosts.stream().anyMatch(host -> !host.isDrilled && host.advises("has another history"))) {
             others.stream()
                     .filter(host -> original.advises(host.name + " has frames that"))
                     .findFirst()
@@ -217,11 +219,24 @@ final class Operator {
         }
     }
 
-    /** A read-only site passes frames on, but no epoch and no repair. */
+    /** Follows the advice of a site that waits before a gap, for a peer that cannot serve it. The next remedy lists that peer again. */
+    private void omitAwaitedPeer(final Host host) {
+        host.unlisted.clear();
+        if (remedyCount > 1) {
+            world.peers(host).stream()
+                    .filter(peer -> !peer.equals(original)
+                            && host.advice.removeIf(
+                                    line -> line.contains("--restart waits, because " + peer.name + " ")))
+                    .forEach(host.unlisted::add);
+        }
+    }
+
+    /** A read-only site passes frames on, but no epoch and no repair. A new directory in the middle can copy the wrong neighbour. */
     private boolean isChainBlocked() {
         return world.isChain
-                && world.hosts.stream().anyMatch(host -> host.isDrilled)
-                && (world.roles.reignCount() > 1 || original.holdings.isDamaged);
+                && (remedyCount > 2
+                        || (world.hosts.stream().anyMatch(host -> host.isDrilled)
+                                && (world.roles.reignCount() > 1 || original.holdings.isDamaged)));
     }
 
     private void remedyCopies() {

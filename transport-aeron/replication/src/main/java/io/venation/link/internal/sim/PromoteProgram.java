@@ -107,8 +107,11 @@ final class PromoteProgram extends Program {
             world.fail(this + " reports no loss, although the site has logged that it lacks frames");
         }
         final long end = result.epoch().firstNumber();
+        // A damaged last frame makes that number too low, although the site keeps the frame.
+        final boolean isExact = !host.holdings.isDamaged;
         counts.forEach((other, count) -> {
             if (count > end
+                    && (isExact || other.holdings.frameEnd() > result.epoch().sequence())
                     && isWitness(other)
                     && isKnown(other)
                     && !isNamed(other, output)

@@ -19,7 +19,7 @@ final class Roles {
     /** The sites at which the operator has ever asked for a new epoch. */
     private final Set<Host> promoted = new HashSet<>();
 
-    /** The first reign of each added site. An empty site cannot know that its only source is in a drill. */
+    /** The first reign of each site. An empty site cannot know that its only source is in a drill. */
     private final Map<Host, Reign> joined = new HashMap<>();
 
     private boolean isRolledBack;
@@ -36,7 +36,7 @@ final class Roles {
         return reigns.size();
     }
 
-    /** Returns whether a site has ever got an older directory. */
+    /** Returns whether a site has ever got an older directory, or has begun an epoch with a segment from before a rewind. */
     boolean isRolledBack() {
         return isRolledBack;
     }
@@ -80,7 +80,7 @@ final class Roles {
         }
         site.state = state;
         site.reign = state == null ? null : reigns.computeIfAbsent(state.epoch().id(), _ -> begin(host, state.epoch()));
-        if (host.isLate && before == null) {
+        if (before == null) {
             joined.put(host, site.reign);
         }
         site.durableReign =
@@ -97,6 +97,7 @@ final class Roles {
         final Reign reign = new Reign(reigns.size(), host, epoch.cause(), reigns.get(epoch.parent()));
         world.trace(
                 reign + " begins by " + epoch.cause() + " at frame " + epoch.sequence() + ", after " + reign.parent);
+        isRolledBack |= host.holdings.hasStaleSegment;
         reign.mayLackMessages = (host.holdings.isDamaged || host.isLate) && epoch.cause() != Epoch.Cause.SWITCHOVER;
         if (epoch.cause() == Epoch.Cause.SWITCHOVER) {
             reign.parent.isHandedOver = true;

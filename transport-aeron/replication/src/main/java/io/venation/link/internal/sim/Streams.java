@@ -33,7 +33,9 @@ final class Streams {
             required.and(expected);
         }
         required.set(last.id);
-        if (world.roles.isRolledBack() && world.has(LinkFault.DAMAGE)) { // a repair can then mix two histories
+        // A repair after a rollback can mix two histories, and so can a gap after the frames of a drill.
+        if ((world.roles.isRolledBack() && world.has(LinkFault.DAMAGE))
+                || (world.has(LinkFault.RETENTION) && world.siteAudit.hasTwinMessage(last.reign.host))) {
             expected.or(streams.get(world.hosts.indexOf(last.reign.host)));
         }
         for (int i = 0; i < streams.size(); i++) {

@@ -319,6 +319,7 @@ final class Seat {
             return false;
         }
         return row.epochId().equals(members().overruled())
+                || (isNamedOriginal() && isNew(row.epochId())) // its request to take over has landed after a promotion
                 || (state.lineage.contains(row.epochId())
                         && (!row.epochId().equals(state.epoch().id()) || Watermark.isAlone(state)));
     }

@@ -114,6 +114,14 @@ final class LinkSimulationTest {
                 .failure());
     }
 
+    /** A request to take over lands after its site has become the original in a switchover. */
+    @ParameterizedTest
+    @ValueSource(longs = {933_000_000_009_649L, 933_000_000_014_495L})
+    void shouldKeepGuaranteesInRareRunsWithAnArbiter(final long seed) {
+        assertNull(LinkSimulation.run(seed, EnumSet.range(LinkFault.KILLS, LinkFault.ARBITER), null)
+                .failure());
+    }
+
     @Test
     void shouldFindUncheckedPositionOfSite() throws ReflectiveOperationException {
         new PlantedBug(
