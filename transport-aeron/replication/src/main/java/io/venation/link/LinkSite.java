@@ -287,7 +287,7 @@ public final class LinkSite implements Agent, AutoCloseable {
             return 0;
         }
         try {
-            return server.doWork() + site.doWork();
+            return site.doWork(server.doWork());
         } catch (final InternalError e) { // the JVM reports so that a mapped file was truncated
             if (!site.restoreControlFiles()) {
                 throw e;

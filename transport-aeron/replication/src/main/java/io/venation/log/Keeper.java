@@ -32,6 +32,8 @@ final class Keeper implements AutoCloseable {
     /** The site holds the journal for a moment while it changes the role, so a shorter failure does not count. */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
 
+    private final long createdNs = System.nanoTime();
+
     /** Tells what happens to an append. */
     sealed interface Phase {}
 
@@ -184,7 +186,7 @@ final class Keeper implements AutoCloseable {
         }
         if (!openControl()) {
             enter(NO_STREAM);
-            return ABSENT_NS;
+            return Math.clamp((System.nanoTime() - createdNs) / 8, ABSENT_NS, CHECK_NS); // a site can wait for many
         }
         final SiteState state = control.state();
         if (appender != null) {

@@ -5,12 +5,26 @@ import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
 import io.venation.security.Permission;
 import io.venation.security.TrustedNode;
+import io.venation.security.TrustedNodes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 
 /** Answers from the list of trusted nodes. The directory is null if the sessions use no keys. */
-record KeyTrust(KeyDirectory keys) implements Trust {
+final class KeyTrust implements Trust {
+    /** A round of decisions asks for each stream, and must not read the file each time. */
+    private static final long READ_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private record Reading(TrustedNodes nodes, long timeNs) {}
+
+    private final KeyDirectory keys;
+    private volatile Reading last;
+
+    KeyTrust(final KeyDirectory keys) {
+        this.keys = keys;
+    }
+
     @Override
     public boolean mayPromote(final String peer, final String stream) {
         final TrustedNode node = find(peer);
@@ -33,7 +47,14 @@ record KeyTrust(KeyDirectory keys) implements Trust {
     }
 
     private TrustedNode find(final String peer) {
-        return keys == null ? null : keys.trustedOrNone().find(peer);
+        if (keys == null) {
+            return null;
+        }
+        final long nowNs = System.nanoTime();
+        if (last == null || nowNs - last.timeNs() >= READ_NS) {
+            last = new Reading(keys.trustedOrNone(), nowNs);
+        }
+        return last.nodes().find(peer);
     }
 
     private static long shorten(final NodeId id) {

@@ -149,6 +149,11 @@ public final class HeadSigner implements AutoCloseable {
         return goal != null;
     }
 
+    /** Returns whether that signature is the last one of its segment. */
+    boolean completesSegment() {
+        return goal.sequence() == segment.firstSequence() + segment.segmentFrames();
+    }
+
     /** Returns whether {@link #doWork} can have work. */
     boolean isDue(final long nowNs) {
         return goal != null || nowNs - checkedNs >= INTERVAL_NS || !storeTasks.isEmpty();

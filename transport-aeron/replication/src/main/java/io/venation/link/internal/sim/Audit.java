@@ -158,7 +158,7 @@ final class Audit {
                 .siteCount(ids -> isSettled ? ids.length() > message.id : ids.get(message.id));
         if (!site.everDurable.get(message.id)) {
             world.fail(message + " is acknowledged, but was never durable at " + host);
-        } else if (found < siteCount) {
+        } else if (found < siteCount && !(isSettled && message.frameEnd <= site.state.first)) {
             world.fail(message + " is acknowledged with replicated=" + siteCount + ", but is durable at " + found
                     + " sites that follow " + reign);
         }

@@ -55,6 +55,6 @@ final class ServiceProgram extends Program {
     @Override
     int turn() {
         final int work = Network.serve(this);
-        return mount.isKilled() ? work : work + site.doWork();
+        return mount.isKilled() ? work : site.doWork(work);
     }
 }

@@ -132,6 +132,11 @@ public final class Sink implements AutoCloseable {
         return link == null || link.channel().isEnded() ? null : link.reports;
     }
 
+    /** Returns the time since the source has last shown on this connection that its thread runs. It does that every second. */
+    public long silentNs(final long nowNs) {
+        return reports() == null || link.pingedNs == 0 ? Long.MAX_VALUE : Math.max(0, nowNs - link.pingedNs);
+    }
+
     public String peer() {
         return peer;
     }

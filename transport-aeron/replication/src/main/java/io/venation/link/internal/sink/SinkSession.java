@@ -43,6 +43,9 @@ final class SinkSession extends LinkSession<SinkLane> {
     /** Time of the last Ping, 0 if it is answered. */
     private long pingNs;
 
+    /** When the last Ping has arrived, by this site's clock; 0 before the first. */
+    long pingedNs;
+
     private long beatNs;
     /** Position of the frame stream at the last beat. */
     private long beatPosition;
@@ -155,6 +158,7 @@ final class SinkSession extends LinkSession<SinkLane> {
     @Override
     public void onPing(final long timeNs) {
         pingNs = timeNs;
+        pingedNs = env.clock().nanoTime();
         if (reports != null) { // the source ends the session of a site without a permission before its first ping
             retry.onConnected();
             retry.onProgress();

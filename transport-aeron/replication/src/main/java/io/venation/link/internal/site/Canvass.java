@@ -109,9 +109,11 @@ final class Canvass {
                 .filter(peer -> peer.journal().first() <= end.sequence()
                         && lacking.getOrDefault(peer.via(), -1L) != end.sequence())
                 .toList();
+        // The report of a lane's connection can be older than that of the other one.
         if (!control.isCopy()
-                || able.stream()
+                || heard.stream()
                         .noneMatch(peer -> !peer.via().isInbound()
+                                && able.stream().anyMatch(other -> other.name().equals(peer.name()))
                                 && peer.isIn(control.state())
                                 && !peer.journal().isFenced())) {
             for (final Heard peer : able) {

@@ -46,6 +46,7 @@ public final class Promotion implements AutoCloseable {
     private static final long START_MS = 5_000;
 
     private static final long POLL_MS = 5;
+    private static final String CANCELLED = "cancelled";
 
     /** After a switchover, the former original follows within this time. */
     private static final long FOLLOW_MS = 5_000;
@@ -186,7 +187,8 @@ public final class Promotion implements AutoCloseable {
             takeOverAlone(state);
             return poll();
         }
-        if (lock == null || state.request == null) { // the site drops a request when it enters another epoch
+        // The site drops a request when it enters another epoch. A rival for the lock can cancel it before it loses.
+        if (lock == null || state.request == null || state.request.answer().equals(CANCELLED)) {
             request();
         } else if (state.request.id().equals(state.epoch().id())) {
             throw new StoreException(
@@ -266,7 +268,7 @@ public final class Promotion implements AutoCloseable {
             control.update(state -> state.request = state.request == null
                             || state.request.id().equals(state.epoch().id())
                     ? null
-                    : new SiteState.Request(state.request.id(), false, "cancelled"));
+                    : new SiteState.Request(state.request.id(), false, CANCELLED));
             try {
                 lock = SiteLocks.take(directory, SiteLocks.PROMOTE);
             } catch (final StoreException e) {

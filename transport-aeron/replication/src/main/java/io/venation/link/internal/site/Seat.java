@@ -152,24 +152,33 @@ final class Seat {
             joining.clear();
             joiningEpoch = control.state().epoch().id();
         }
-        final long silentNs = isRecorded() ? 0 : originalSilentNs();
+        final long silentNs = isRecorded() ? 0 : originalSilentNs(nowNs);
         if (silentNs < nowNs - servedNs) {
             servedNs = nowNs - silentNs;
         }
     }
 
-    private long originalSilentNs() {
-        return stream.site.links.stream()
-                .map(stream::reportOf)
-                .filter(report -> row != null
-                        && report != null
-                        && report.journal() != null
-                        && report.journal().isOriginal()
-                        && report.journal().lineage().contains(row.epochId())
-                        && report.inquiry().fault().isEmpty())
-                .mapToLong(report -> watch.silentNs(report.journal().site().tag()))
-                .min()
-                .orElse(Long.MAX_VALUE);
+    private long originalSilentNs(final long nowNs) {
+        long silentNs = Long.MAX_VALUE;
+        for (final Site.Link link : stream.site.links) {
+            final Report report = stream.reportOf(link);
+            if (row != null && report != null && report.journal() != null && serves(report)) {
+                silentNs = Math.min(
+                        silentNs,
+                        Math.min(
+                                link.sink().silentNs(nowNs),
+                                watch.silentNs(report.journal().site().tag())));
+            }
+        }
+        return silentNs;
+    }
+
+    /** A slow switchover of many streams must not turn into a failover. */
+    private boolean serves(final Report report) {
+        final Report.Journal journal = report.journal();
+        return (journal.isOriginal() || (journal.grant() != null && stream.isBeingPromoted()))
+                && journal.lineage().contains(row.epochId())
+                && report.inquiry().fault().isEmpty();
     }
 
     /** Returns for how long the stream has had no working original, as far as this site can tell. */

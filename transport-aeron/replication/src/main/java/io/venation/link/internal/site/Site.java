@@ -29,6 +29,10 @@ import org.agrona.CloseHelper;
 /** Serves the journals of a site, keeps a connection to each peer, and lets each stream take its role. One thread. */
 public final class Site implements ReportExchange.Reporter, AutoCloseable {
     private static final long DECISION_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** After this time, the connections get a turn. The decisions of many streams can wait for the disk for seconds. */
+    private static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private static final int FAULT_LIMIT = 10;
     private static final long LISTING_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -108,9 +112,17 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
 
     private final Map<String, SiteStream> streams = new LinkedHashMap<>();
 
+    /** The same streams, and the index of the first one that this round of decisions has not reached. */
+    private List<SiteStream> ordered = List.of();
+
+    private int undecided;
     private volatile List<String> names = List.of();
     private long version;
     private long decidedNs;
+
+    /** Until then, busy connections come before the decisions. So they have at least half of the time. */
+    private long resumeNs;
+
     private long listedNs;
     private int faultCount;
     private boolean hasNews = true;
@@ -124,6 +136,7 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     public Site(final Environment env, final Options options, final List<Peer> peers) throws IOException {
         this.env = env;
         this.options = options;
+        resumeNs = env.clock().nanoTime();
         source = new Source(env, this, options.log());
         arbitration = options.arbitration() == null ? null : new Arbitration(this, options.arbitration());
         final Path parent = arbitration == null ? options.directories().together() : null;
@@ -179,12 +192,14 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
             streams.computeIfAbsent(LinkProtocol.streamName(directory), name -> new SiteStream(this, name, directory));
         }
         names = listed;
+        undecided = undecided < ordered.size() ? Math.min(undecided, streams.size()) : streams.size();
+        ordered = List.copyOf(streams.values());
         onChange();
     }
 
-    /** Runs one turn of the connections to the peers and of the streams. The connections from the peers need turns of their own. */
-    public int doWork() {
-        int work = source.doWork();
+    /** Runs one turn of the connections to the peers and of the streams. It takes the work that the connections from the peers have just done. */
+    public int doWork(final int inboundWork) {
+        int work = inboundWork + source.doWork();
         for (int i = 0; i < links.size(); i++) {
             final Sink sink = links.get(i).sink();
             work += sink.doWork();
@@ -195,6 +210,16 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
             }
         }
         final long nowNs = env.clock().nanoTime();
+        if (work > 0 && nowNs - resumeNs < 0) {
+            return work;
+        }
+        work += decide(nowNs);
+        final long endNs = env.clock().nanoTime();
+        resumeNs = endNs + (endNs - nowNs);
+        return work;
+    }
+
+    private int decide(final long nowNs) {
         if (nowNs - listedNs >= LISTING_NS) {
             try {
                 list(nowNs);
@@ -206,13 +231,18 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
                 }
             }
         }
-        work += ownership == null ? 0 : ownership.doWork(nowNs);
+        final int work = ownership == null ? 0 : ownership.doWork(nowNs);
         final long before = version;
-        if (hasNews || nowNs - decidedNs >= DECISION_NS) {
+        if (undecided == ordered.size() && (hasNews || nowNs - decidedNs >= DECISION_NS)) {
             hasNews = false;
             decidedNs = nowNs;
-            for (final SiteStream stream : streams.values()) {
-                stream.decide(nowNs);
+            undecided = 0;
+        }
+        for (long stepNs = nowNs; undecided < ordered.size(); ) {
+            ordered.get(undecided++).decide(stepNs);
+            stepNs = env.clock().nanoTime();
+            if (stepNs - nowNs >= SLICE_NS) {
+                return work + 1;
             }
         }
         return version == before ? work : work + 1;
@@ -311,6 +341,7 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
         CloseHelper.close(ownership);
         CloseHelper.quietCloseAll(streams.values());
         streams.clear();
+        ordered = List.of();
         links.forEach(link -> link.sink().close());
         source.close();
     }

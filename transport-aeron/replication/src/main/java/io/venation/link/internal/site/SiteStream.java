@@ -119,6 +119,10 @@ final class SiteStream implements AutoCloseable {
         return isOpen() && served.control.state().isWritable();
     }
 
+    boolean isBeingPromoted() {
+        return succession.isActive();
+    }
+
     boolean isList() {
         return site.ownership instanceof Together && name.equals(StreamList.NAME);
     }
