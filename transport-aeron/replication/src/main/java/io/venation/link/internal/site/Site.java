@@ -33,6 +33,9 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     /** After this time, the connections get a turn. The decisions of many streams can wait for the disk for seconds. */
     private static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /** Its turn looks at all streams, so it interrupts a round of decisions only so often. The arbiter needs renewals. */
+    private static final long OWNERSHIP_NS = TimeUnit.MILLISECONDS.toNanos(300);
+
     private static final int FAULT_LIMIT = 10;
     private static final long LISTING_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -123,6 +126,7 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     /** Until then, busy connections come before the decisions. So they have at least half of the time. */
     private long resumeNs;
 
+    private long ownedNs;
     private long listedNs;
     private int faultCount;
     private boolean hasNews = true;
@@ -231,7 +235,11 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
                 }
             }
         }
-        final int work = ownership == null ? 0 : ownership.doWork(nowNs);
+        int work = 0;
+        if (ownership != null && (undecided == ordered.size() || nowNs - ownedNs >= OWNERSHIP_NS)) {
+            work = ownership.doWork(nowNs);
+            ownedNs = env.clock().nanoTime();
+        }
         final long before = version;
         if (undecided == ordered.size() && (hasNews || nowNs - decidedNs >= DECISION_NS)) {
             hasNews = false;

@@ -142,12 +142,20 @@ final class SourceChoice {
             return !state.isWritable() || state.lineage.relationOf(peer.lineage()) == Lineage.Relation.CONFLICT;
         }
         if (state.role().isCopy()) {
-            return peer.isOriginal() || peer.grant() != null || peer.durable() >= stream.served.control.durable();
+            return peer.isOriginal()
+                    || peer.grant() != null
+                    || (peer.durable() >= stream.served.control.durable() && !isAboutToLead(link));
         }
 
         return peer.isCopy()
                 && healedEnd >= 0
                 && Math.min(peer.durable(), peerOf(link).vouchedEnd(peer.site())) > healedEnd;
+    }
+
+    /** The successor of this site would end a lane at once, because it enters its epoch. */
+    private boolean isAboutToLead(final Site.Link link) {
+        final Epoch grant = state.role().grant();
+        return grant != null && grant.id().equals(stream.reportOf(link).request());
     }
 
     /** An empty site cannot compare epochs. So it first hears the peers that may promote, if another one has taken the stream over. */

@@ -47,6 +47,9 @@ final class Succession {
     /** The request that a command waits for. The next fields belong to it. */
     private SiteState.Request pending;
 
+    /** The id of the epoch that the site is entering. */
+    private UUID granted;
+
     private Canvass canvass;
     private long target;
     private long progress;
@@ -70,7 +73,7 @@ final class Succession {
 
     /** Returns the id for which the site asks the original, or null. */
     UUID request() {
-        return phase == State.ASKING ? pending.id() : null;
+        return phase == State.ASKING ? pending.id() : phase == State.ENTERING ? granted : null;
     }
 
     void decide(final List<Heard> heard, final long nowNs) throws IOException {
@@ -121,6 +124,7 @@ final class Succession {
             return false;
         }
         phase = State.ENTERING;
+        granted = grant.id();
         if (stream.following.isReported()) {
             final boolean canFollow = heard.stream()
                     .anyMatch(peer ->
