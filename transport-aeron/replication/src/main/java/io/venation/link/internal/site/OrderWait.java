@@ -8,6 +8,8 @@ import io.venation.journal.JournalGap;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.state.StateFiles;
+import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
@@ -75,8 +77,39 @@ public final class OrderWait implements AutoCloseable {
         if (!Files.isDirectory(parent)) {
             throw new StoreException(parent, "is not a directory. Name the one that `venation link run --all-in` has");
         }
+        requireOwner(parent);
         PrivateFiles.claim(directory, StoreFiles.PLAIN::forceDirectory);
         PrivateFiles.keepOwner(directory, parent);
+    }
+
+    /** If the streams move together, only their original creates one. */
+    private void requireOwner(final Path parent) throws IOException {
+        final Path listDirectory = parent.resolve(StreamList.NAME);
+        final boolean hasList = Files.exists(listDirectory) && SiteLocks.isHeld(listDirectory, SiteLocks.RUN);
+        boolean isCopy = false;
+        for (final Path other : hasList ? List.of(listDirectory) : JournalSearch.allIn(parent)) {
+            final SiteState state = stateOf(other);
+            if (state != null && (hasList || state.members != null)) {
+                if (state.role().leads()) {
+                    return;
+                }
+                isCopy = true;
+            }
+        }
+        if (isCopy) {
+            throw new StoreException(
+                    directory,
+                    "is not created, because the streams move together, and this site is a copy. Run the command at the original. If there is none: venation link promote --force "
+                            + parent);
+        }
+    }
+
+    private static SiteState stateOf(final Path stream) {
+        try {
+            return StateFiles.read(stream);
+        } catch (final IOException _) { // a foreign directory harms no other
+            return null;
+        }
     }
 
     /**
@@ -95,7 +128,7 @@ public final class OrderWait implements AutoCloseable {
             if (elapsedNs >= START_NS) {
                 throw new StoreException(
                         directory,
-                        "no `venation link run` serves this directory. Start it with this directory, or with --all-in and its parent");
+                        "no `venation link run` serves this directory. Start it with this directory, or with --all-in and its parent. If it runs, its output has the reason, such as a full disk");
             }
         } else if (lock == null) {
             lock = order.give(directory);
@@ -152,7 +185,7 @@ public final class OrderWait implements AutoCloseable {
                         .collect(Collectors.joining(". "));
         return switch (order) {
             case CREATE ->
-                "is not created, because a peer has not answered that it lacks the stream. Each peer must run, must give this site the permission to read the stream, and must not create it too. With --together or an arbiter, run the command at the original. `venation link delete` removes the empty directory";
+                "is not created, because a peer has not answered that it lacks the stream. Each peer must run, must give this site the permission to read the stream, and must not create it too. With --together, a peer with that option must also confirm the entry in .streams. `venation link delete` removes the empty directory";
             case REWIND ->
                 "has not been rewound"
                         + (alerts.isEmpty()

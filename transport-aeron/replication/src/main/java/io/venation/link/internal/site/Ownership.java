@@ -1,6 +1,7 @@
 package io.venation.link.internal.site;
 
 import io.venation.link.internal.wire.Report;
+import java.io.IOException;
 import java.util.UUID;
 
 /** Keeps all streams of a link at one site, the <i>owner</i>, which alone creates and deletes streams. One thread. */
@@ -16,6 +17,9 @@ interface Ownership extends AutoCloseable {
 
     /** Returns whether no site can have a stream, so that its creation need not wait for a silent peer. */
     boolean isNew(String name);
+
+    /** Notes that this site has created a stream, and has opened it. */
+    default void onCreated(final SiteStream stream) throws IOException {}
 
     /** Returns whether this site comes before a peer that wants to create a stream. */
     boolean precedes(String name, Report peer);

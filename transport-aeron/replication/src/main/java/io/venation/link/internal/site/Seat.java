@@ -13,8 +13,10 @@ import io.venation.link.internal.wire.Report;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
@@ -40,6 +42,9 @@ final class Seat {
 
     /** By each awaited directory that is not recorded yet: the end of the frames that can have been acknowledged without it. */
     private final Map<Long, Long> joining = new HashMap<>();
+
+    /** The directories that only an older row of this original names. It awaits them until it has removed that row. */
+    private final Set<Long> restored = new HashSet<>();
 
     /** Of the last record; null if that lacks the stream. */
     private Row row;
@@ -248,7 +253,19 @@ final class Seat {
 
     private Members setOf(final Members known, final boolean isConfirmed) {
         if (row == null) { // no site can take such a stream over
-            return known;
+            final List<Long> awaited = new ArrayList<>(known.awaited());
+            if (isConfirmed) {
+                awaited.removeAll(restored);
+                restored.clear();
+            }
+            return known.withSet(known.size(), awaited);
+        }
+        if (isCurrent() || row.original() != tag) {
+            restored.clear();
+        } else {
+            row.without(tag).stream()
+                    .filter(site -> !known.awaited().contains(site))
+                    .forEach(restored::add);
         }
         final List<Long> awaited = new ArrayList<>(mayStopAwaiting(isConfirmed) ? joining.keySet() : known.awaited());
         if (isCurrent() && !isRecorded()) {
@@ -349,7 +366,7 @@ final class Seat {
                                             && stream.hasCreated(streamId())))
                             && stream.served.isInPlace()
                     ? alone()
-                    : row;
+                    : null; // an older row would let a dropped member take over
         }
         if (succeeds()) {
             return isForced || !isOrderly(state.lineage) ? alone() : successor(state);

@@ -207,6 +207,9 @@ final class SiteStream implements AutoCloseable {
                         .close();
                 log("created the stream, because no peer has it");
                 open();
+                if (site.ownership != null) {
+                    site.ownership.onCreated(this);
+                }
                 checkIdentity(nowNs);
             } else {
                 following.decide(null, nowNs);

@@ -76,6 +76,16 @@ final class Together implements Ownership {
         return added.contains(name);
     }
 
+    /** The operator has let this site continue alone, so the writers of a new stream must not wait either. */
+    @Override
+    public void onCreated(final SiteStream stream) throws IOException {
+        added.remove(stream.name);
+        if (!stream.isList()
+                && Watermark.isAlone(site.stream(StreamList.NAME).served.control.state())) {
+            stream.served.control.update(state -> state.watermark = Watermark.ALL);
+        }
+    }
+
     @Override
     public boolean precedes(final String name, final Report peer) {
         return name.equals(StreamList.NAME) ? site.options.name().compareTo(peer.site()) < 0 : isOwner();

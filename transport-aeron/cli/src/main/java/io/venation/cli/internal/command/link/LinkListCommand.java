@@ -11,6 +11,7 @@ import io.venation.link.StreamStatus;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.site.SiteLocks;
+import io.venation.link.internal.site.StreamList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,6 +72,13 @@ public final class LinkListCommand extends StorageCommand {
         final List<Row> rows = new ArrayList<>();
         for (final Path directory : JournalSearch.isJournal(parent) ? List.of(parent) : JournalSearch.allIn(parent)) {
             rows.add(read(directory));
+        }
+        final Path list = parent.resolve(StreamList.NAME);
+        if (JournalSearch.isJournal(list)) {
+            final Row row = read(list);
+            if (row.status() == null || !row.status().warnings().isEmpty()) {
+                rows.add(row);
+            }
         }
         if (json()) {
             console()

@@ -1,5 +1,6 @@
 package io.venation.cli.internal.command.link;
 
+import io.venation.cli.CommandFailure;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.Signals;
@@ -20,6 +21,7 @@ import io.venation.link.LinkMessageReader;
 import io.venation.link.LinkMetrics;
 import io.venation.link.SiteStatus;
 import io.venation.link.StreamStatus;
+import io.venation.link.internal.JournalSearch;
 import io.venation.metrics.Samples;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,6 +64,10 @@ public final class LinkStatusCommand extends StorageCommand {
 
     @Override
     protected int run() throws IOException {
+        if (!JournalSearch.journalsAt(directory).contains(directory)) {
+            throw new CommandFailure(
+                    directory + ": is the parent of streams. Name one, or run: venation link list " + directory);
+        }
         Signals.defer();
         FrameJournal.recover(directory, kernels(), SystemEpochClock.INSTANCE);
         try (JournalControl control = JournalControl.open(directory)) {

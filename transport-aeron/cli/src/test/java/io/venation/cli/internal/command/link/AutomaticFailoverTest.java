@@ -181,6 +181,29 @@ final class AutomaticFailoverTest {
     }
 
     @Test
+    void shouldRemoveARestoredRecordThatNamesADroppedMember() throws Exception {
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false);
+                Arbiter arbiter = new EtcdArbiter(Failover.of(URI.create(etcd.url()), null));
+                Forked a = start("a", etcd)) {
+            final ArbiterRecord older;
+            try (Forked b = start("b", etcd)) {
+                createStreams(a, b);
+                older = ArbiterRecord.decode(arbiter.read().join());
+            }
+            write("a", "one");
+            RecordClient.change(arbiter, _ -> older).join();
+            a.waitFor(() -> arbiter(etcd.url()).out().contains("records no stream"));
+            write("a", "two");
+            assertContains("has lost the record", at("a/orders").out("status"));
+            try (Forked b = start("b", etcd)) {
+                b.waitFor(() -> leads("a", 2) && isMember("b"));
+                assertContains("this site is a copy", at("b/stocks").error("create"));
+                assertEquals("one\ntwo\n", at("b/orders").out("read"));
+            }
+        }
+    }
+
+    @Test
     void shouldRefuseWritersBelowTheMinimumAndDropAForgottenMember() throws Exception {
         try (Etcd etcd = new Etcd(folder.resolve("etcd"), false)) {
             final String options = " --arbiter " + etcd.url() + " --min-in-sync 2";

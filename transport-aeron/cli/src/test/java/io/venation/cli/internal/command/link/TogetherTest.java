@@ -74,6 +74,9 @@ final class TogetherTest {
                 }
                 assertEquals("one\n", at("b/prices").out("read"));
                 assertContains("delete it at its original", at("b/prices").error("delete --yes"));
+                assertContains("this site is a copy", at("b/stocks").error("create"));
+                assertFalse(Files.exists(folder.resolve("b/stocks")));
+                assertContains("venation link list", at("a").error("status"));
                 assertContains("is the list", at("a/.streams").error("delete --yes"));
 
                 at("b/orders").out("promote");
@@ -84,7 +87,7 @@ final class TogetherTest {
             at("b").out("promote --force --alone");
             at("b/prices").out("delete --yes");
             at("b/prices").out("create");
-            at("b/prices").write("write --lines", "new");
+            at("b/prices").write(SAFE, "new");
             try (Forked a = start("a")) {
                 a.waitFor(() -> a.err().contains("deleted the stream"));
                 at("b/prices").write("write --lines --acknowledge replicated=1", "newer");
