@@ -110,11 +110,15 @@ final class SourceChoice {
             return true;
         }
         final Epoch fence = state.role().fence();
+        final Lineage.Relation relation = state.lineage.relationOf(peer.lineage());
+        // The frames of a later epoch that has ended can belong to the present one.
+        final long fork = peer.isFenced() && relation == Lineage.Relation.NEWER
+                ? Long.MAX_VALUE
+                : state.lineage.fork(peer.lineage(), Epoch::sequence);
         final long end = Math.min(
-                Math.min(peer.durable(), state.lineage.fork(peer.lineage(), Epoch::sequence)),
+                Math.min(peer.durable(), fork),
                 fence == null || peer.lineage().contains(fence.id()) ? Long.MAX_VALUE : fence.sequence());
         // During a change of the epoch, a peer is no source until both sites have entered the new one.
-        final Lineage.Relation relation = state.lineage.relationOf(peer.lineage());
         final boolean willFollow = relation == Lineage.Relation.OLDER
                 || peer.isFenced()
                 || (fence != null

@@ -114,9 +114,9 @@ final class LinkSimulationTest {
                 .failure());
     }
 
-    /** A request to take over lands after its site has become the original in a switchover. */
+    /** A request to take over lands after its site has become the original in a switchover, and a gap begins during a peer's rewind. */
     @ParameterizedTest
-    @ValueSource(longs = {933_000_000_009_649L, 933_000_000_014_495L})
+    @ValueSource(longs = {933_000_000_009_649L, 933_000_000_014_495L, 935_000_000_008_100L})
     void shouldKeepGuaranteesInRareRunsWithAnArbiter(final long seed) {
         assertNull(LinkSimulation.run(seed, EnumSet.range(LinkFault.KILLS, LinkFault.ARBITER), null)
                 .failure());
