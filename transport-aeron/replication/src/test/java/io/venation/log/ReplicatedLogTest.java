@@ -342,11 +342,15 @@ final class ReplicatedLogTest extends Sites {
         final Log b = start(builder("b", "a").plane(planes.get(1))).log("orders");
         append(a, "first");
         final List<Cursor> cursors = List.of(a.read(a.end()), b.read(a.end()));
+        append(a, "second");
+        for (final Cursor cursor : cursors) { // a copy finds its journal, and asks for the watermark, by timers
+            assertEquals(List.of("second"), take(cursor, 1));
+        }
         Turns.until(() ->
                 planes.stream().allMatch(plane -> LineLoad.of(plane.aeron()).isSignalled()));
         Timers.prolong(TimeUnit.HOURS.toNanos(1));
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (long i = 1; i <= 100; i++) {
+            for (long i = 2; i <= 100; i++) {
                 final List<Future<List<String>>> polls = cursors.stream()
                         .map(cursor -> threads.submit(() -> take(cursor, 1)))
                         .toList();

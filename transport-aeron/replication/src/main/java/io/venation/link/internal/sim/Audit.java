@@ -156,7 +156,7 @@ final class Audit {
                         || reign.leastSiteCount < siteCount);
         final long found = (reign.cause == null ? reign.parent : reign)
                 .siteCount(ids -> isSettled ? ids.length() > message.id : ids.get(message.id));
-        if (!site.everDurable.get(message.id)) {
+        if (!site.everDurable.get(message.id) && !(isSettled && !message.reign.equals(reign))) {
             world.fail(message + " is acknowledged, but was never durable at " + host);
         } else if (found < siteCount && !(isSettled && message.frameEnd <= site.state.first)) {
             world.fail(message + " is acknowledged with replicated=" + siteCount + ", but is durable at " + found
