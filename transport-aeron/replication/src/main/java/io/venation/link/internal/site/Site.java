@@ -123,7 +123,7 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     private long version;
     private long decidedNs;
 
-    /** Until then, busy connections come before the decisions. So they have at least half of the time. */
+    /** Until then, busy connections come before the decisions. So they have about half of the time. */
     private long resumeNs;
 
     private long ownedNs;
@@ -219,7 +219,7 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
         }
         work += decide(nowNs);
         final long endNs = env.clock().nanoTime();
-        resumeNs = endNs + (endNs - nowNs);
+        resumeNs = endNs + Math.min(endNs - nowNs, OWNERSHIP_NS);
         return work;
     }
 
