@@ -303,7 +303,7 @@ final class LinkSiteTest {
                 final Path control = directory.resolve("control");
                 Files.write(control, new byte[0]);
                 await(() -> Files.size(control) == 565_248 && Files.readAllBytes(control)[0] != 0);
-                writeOne(ordersA);
+                await(() -> tryWriteOne(ordersA));
             }
             await(() -> read(ordersB).equals(List.of("after -1", "after 0", "after 1")));
         });
@@ -393,6 +393,19 @@ final class LinkSiteTest {
         try (LinkMessageWriter writer =
                 LinkMessageWriter.open(directory, new Acknowledgement.Durable(), Retention.ALL)) {
             replayInputAfter(writer.recoveredPosition(), writer);
+        }
+    }
+
+    /** Returns false while the site of this process has the journal open to repair it. */
+    private static boolean tryWriteOne(final Path directory) throws IOException {
+        try {
+            writeOne(directory);
+            return true;
+        } catch (final StoreException e) {
+            if (!e.getMessage().contains("open for writing in this process")) {
+                throw e;
+            }
+            return false;
         }
     }
 
