@@ -96,7 +96,10 @@ final class LinkSiteTest {
     private void runBoth(final Application application) throws Exception {
         try (LatticePlane plane = LatticePlane.launch();
                 LinkEnd _ = LinkEnd.site(plane, keysB, addressB, List.of("site-a"), LinkSite.Options.of(ordersB))) {
-            runSite(keysA, addressA, ordersA, application);
+            runSite(keysA, addressA, ordersA, directory -> {
+                await(() -> JournalDirectory.hasJournal(ordersB)); // a copy of an empty stream counts at once
+                application.run(directory);
+            });
         }
     }
 

@@ -62,6 +62,7 @@ final class FullHeapTest extends Sites {
 
         static void main(final String[] args) throws Exception {
             Thread.currentThread().setUncaughtExceptionHandler((_, error) -> {
+                held = null;
                 error.printStackTrace();
                 Runtime.getRuntime().halt(1); // the threads of a plane would keep the JVM alive
             });

@@ -76,6 +76,19 @@ final class ReplicatedLogTest extends Sites {
     }
 
     @Test
+    void shouldMoveAllLogsWithOne() throws Exception {
+        final Site a = start(builder("a", "b").together(true));
+        final Site b = start(builder("b", "a").together(true));
+        append(a.log("orders"), "one");
+        append(a.log("stocks"), "two"); // b has not asked for this log
+        b.log("orders").promote();
+        assertEquals(1, awaitOriginal(b.log("stocks")).position().number());
+        append(b.log("stocks"), "three");
+        assertEquals(List.of("two", "three"), take(a.log("stocks").read(Position.START), 2));
+        assertFalse(a.log("stocks").role().isOriginal());
+    }
+
+    @Test
     void shouldLeaveNothingInDoubtInSwitchoversUnderLoad() throws Exception {
         final List<Log> logs =
                 List.of(start("a", "b").log("orders"), start("b", "a").log("orders"));

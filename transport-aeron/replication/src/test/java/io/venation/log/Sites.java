@@ -61,7 +61,11 @@ abstract class Sites {
                                     addresses.get(other),
                                     "read:orders",
                                     "promote:orders",
-                                    "read:prices");
+                                    "read:prices",
+                                    "read:.streams",
+                                    "promote:.streams",
+                                    "read:stocks",
+                                    "promote:stocks");
                 }
             }
         }

@@ -35,12 +35,17 @@ public record ArbiterRecord(long owner, boolean isPaused, Map<String, Row> rows,
     /**
      * Describes one stream.
      *
+     * @param stream     the last eight bytes of its id. A site that was cut off can have created another stream with this name.
      * @param generation rises with each change of the epoch or the members.
      * @param epochId    in which the original leads, or will lead as soon as it learns of this row.
      * @param position   each member has had the frames before it.
      * @param members    the in-sync set, which begins with the original.
      */
-    public record Row(long generation, UUID epochId, long position, List<Long> members) {
+    public record Row(long stream, long generation, UUID epochId, long position, List<Long> members) {
+        public boolean describes(final UUID streamId) {
+            return stream == streamId.getLeastSignificantBits();
+        }
+
         public long original() {
             return members.getFirst();
         }
@@ -67,6 +72,7 @@ public record ArbiterRecord(long owner, boolean isPaused, Map<String, Row> rows,
             for (final Map.Entry<String, Row> entry : rows.entrySet()) {
                 final Row row = entry.getValue();
                 out.writeUTF(entry.getKey());
+                out.writeLong(row.stream());
                 out.writeLong(row.generation());
                 Fields.writeId(out, row.epochId());
                 out.writeLong(row.position());
@@ -103,6 +109,7 @@ public record ArbiterRecord(long owner, boolean isPaused, Map<String, Row> rows,
             rows.put(
                     in.readUTF(),
                     new Row(
+                            in.readLong(),
                             Fields.readCount(in, Long.MAX_VALUE / 2),
                             Fields.readId(in),
                             Fields.readCount(in, Fields.SEQUENCE_LIMIT),

@@ -41,7 +41,13 @@ public enum LinkFault {
     /** The operator runs {@code link rewind} and {@code link restart} instead of restarting a service, and forgets absent sites. */
     COMMANDS,
     /** The services fail over by themselves. They lose their arbiter for seconds, and their requests to it are late or lost. */
-    ARBITER;
+    ARBITER,
+    /** The services run with {@code --together}, unless they have an arbiter. */
+    TOGETHER,
+    /** If the streams move together, the operator creates and deletes a second stream, also at an original that is cut off. */
+    SECOND_STREAM,
+    /** The arbiter loses its record. */
+    LOST_RECORD;
 
     /** Returns whether this kind changes how the sites and the operator react, and has no time of its own. */
     boolean isHabit() {

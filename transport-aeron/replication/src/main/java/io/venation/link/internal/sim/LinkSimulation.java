@@ -44,6 +44,7 @@ public final class LinkSimulation {
             fleet.step();
             operator.step();
             users.step();
+            world.secondStream.step();
             world.step();
         }
         faults.end();

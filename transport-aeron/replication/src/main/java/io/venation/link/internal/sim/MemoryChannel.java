@@ -1,11 +1,14 @@
 package io.venation.link.internal.sim;
 
 import io.venation.aeron.LineStatus;
+import io.venation.codec.link.FollowRequestDecoder;
+import io.venation.codec.link.LaneSwitchDecoder;
 import io.venation.codec.link.SiteReportDecoder;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.codec.session.MessageHeaderEncoder;
 import io.venation.link.internal.wire.Channel;
+import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.message.internal.Delivery;
 import io.venation.receipt.Suite;
 import io.venation.session.ControlWriter;
@@ -17,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -47,6 +51,8 @@ final class MemoryChannel implements Channel {
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[ControlWriter.MESSAGE_LIMIT]);
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
 
+    private final BitSet otherLanes = new BitSet();
+    private int sendingLane;
     private SessionHandler handler;
     private MemoryChannel other;
     private MessageEncoderFlyweight encoder;
@@ -190,10 +196,28 @@ final class MemoryChannel implements Channel {
         mayBegin = false;
         final byte[] bytes =
                 Arrays.copyOf(buffer.byteArray(), MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength());
-        if (!program.mount.isKilled()) {
-            world.audit.onSent(program.host, isServer ? this : other, encoder.sbeTemplateId(), new UnsafeBuffer(bytes));
+        final MemoryChannel server = isServer ? this : other;
+        if (!program.mount.isKilled() && isAudited(server, new UnsafeBuffer(bytes))) {
+            world.audit.onSent(program.host, server, encoder.sbeTemplateId(), new UnsafeBuffer(bytes));
         }
         send(other.messages, bytes, null);
+    }
+
+    /** Returns whether a message belongs to a lane of the main stream. */
+    private boolean isAudited(final MemoryChannel server, final DirectBuffer message) {
+        if (encoder.sbeTemplateId() == LaneSwitchDecoder.TEMPLATE_ID) {
+            sendingLane = new LaneSwitchDecoder()
+                    .wrapAndApplyHeader(message, 0, new io.venation.codec.link.MessageHeaderDecoder())
+                    .lane();
+        } else if (encoder.sbeTemplateId() == FollowRequestDecoder.TEMPLATE_ID) {
+            final FollowRequestDecoder request = new FollowRequestDecoder()
+                    .wrapAndApplyHeader(message, 0, new io.venation.codec.link.MessageHeaderDecoder());
+            request.skipName();
+            if (!LinkProtocol.text(request.streamLength(), request::getStream).equals(Host.STREAM)) {
+                server.otherLanes.set(sendingLane);
+            }
+        }
+        return !server.otherLanes.get(sendingLane);
     }
 
     @Override

@@ -118,6 +118,7 @@ final class Operator {
             final Program command = new PromoteProgram(world, host, isForced);
             command.start();
             command.step();
+            world.secondStream.promote(host, isForced);
         }
     }
 
@@ -143,6 +144,7 @@ final class Operator {
             if (world.arbiter != null
                     && !world.setAudit.isWaived
                     && !world.has(LinkFault.DAMAGE)
+                    && !world.arbiter.hasLostRecord()
                     && world.hosts.stream().noneMatch(this::hasDeletedFork)
                     && !world.has(LinkFault.ROLLBACK)) {
                 world.fail("the sites do not recover without the operator");
@@ -177,6 +179,7 @@ final class Operator {
                 .toList();
         remedyCount++;
         world.hosts.forEach(this::omitAwaitedPeer);
+        world.secondStream.remedy(original);
         if (isChainBlocked()) {
             connectAllSites();
         } else if (!original.holdings.isOriginal()

@@ -105,7 +105,9 @@ final class Roles {
         }
         final boolean isAllowed = reign.parent == null
                 ? isRolledBack || world.peers(host).stream().allMatch(peer -> peer.holdings.reign == null)
-                : promoted.contains(host) || isRecorded(epoch);
+                : promoted.contains(host)
+                        || isRecorded(epoch)
+                        || (epoch.cause() == Epoch.Cause.SWITCHOVER && world.has(LinkFault.SECOND_STREAM));
         if (!isAllowed) {
             world.fail(host + " has made itself the original");
         }

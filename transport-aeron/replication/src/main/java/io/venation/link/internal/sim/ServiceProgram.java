@@ -1,8 +1,12 @@
 package io.venation.link.internal.sim;
 
+import io.venation.internal.PrivateFiles;
 import io.venation.link.internal.site.Site;
 import io.venation.link.internal.source.SourceStream;
+import io.venation.store.StoreFiles;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -32,7 +36,7 @@ final class ServiceProgram extends Program {
                 env,
                 new Site.Options(
                         host.name,
-                        () -> List.of(directory),
+                        new AllIn(),
                         host.creates,
                         rewinds,
                         restarts,
@@ -45,6 +49,31 @@ final class ServiceProgram extends Program {
                                 world.hasKeys ? peer.name : peer.address, world.network.dialer(this, peer)))
                         .toList()));
         world.network.listen(this, site.source()::accept);
+    }
+
+    private final class AllIn implements Site.Directories {
+        @Override
+        public List<Path> list() {
+            final Path second = mount.path(SecondStream.DIRECTORY);
+            return world.has(LinkFault.SECOND_STREAM) && Files.exists(second)
+                    ? List.of(directory, second)
+                    : List.of(directory);
+        }
+
+        @Override
+        public boolean isRequired(final Path listed) {
+            return listed.equals(directory);
+        }
+
+        @Override
+        public void add(final String name) throws IOException {
+            PrivateFiles.claim(directory.resolveSibling(name), StoreFiles.PLAIN::forceDirectory);
+        }
+
+        @Override
+        public Path together() {
+            return world.has(LinkFault.TOGETHER) ? directory.getParent() : null;
+        }
     }
 
     @Override

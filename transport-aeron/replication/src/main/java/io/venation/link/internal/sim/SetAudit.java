@@ -53,10 +53,10 @@ final class SetAudit {
     void onAcknowledged(final Message message) {
         acknowledged.add(message);
         final Row row = world.arbiter.row();
-        if (row == null) {
-            fail(message + " is acknowledged as in-sync, but the arbiter has no record");
-        } else {
+        if (row != null) {
             check(row, message);
+        } else if (!world.arbiter.hasLostRecord()) {
+            fail(message + " is acknowledged as in-sync, but the arbiter has no record");
         }
     }
 

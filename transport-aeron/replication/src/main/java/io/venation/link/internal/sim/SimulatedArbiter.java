@@ -38,6 +38,7 @@ final class SimulatedArbiter {
     private byte[] value = {};
     private long faultMs;
     private boolean isHealed;
+    private boolean hasLostRecord;
 
     SimulatedArbiter(final World world) {
         this.world = world;
@@ -70,7 +71,8 @@ final class SimulatedArbiter {
     }
 
     private boolean changesSet(final byte[] next) {
-        return row() != null && !row().members().equals(rowOf(next).members());
+        final Row wanted = rowOf(next);
+        return row() != null && wanted != null && !row().members().equals(wanted.members());
     }
 
     /** The worst time for a late request is just after a read that shows no trace of it. */
@@ -137,6 +139,11 @@ final class SimulatedArbiter {
         if (!isHealed && world.nowMs() >= faultMs) {
             faultMs = world.soon(4_000);
             causeFault(world.any(world.hosts), world.soon(4_000));
+            if (world.has(LinkFault.LOST_RECORD) && world.chance(25)) {
+                world.trace("the arbiter loses its record");
+                value = new byte[0];
+                hasLostRecord = true;
+            }
         }
     }
 
@@ -159,6 +166,10 @@ final class SimulatedArbiter {
                 world.network.cut(other, host, world.chance(80) ? endMs : 0);
             }
         }
+    }
+
+    boolean hasLostRecord() {
+        return hasLostRecord;
     }
 
     void heal() {

@@ -26,7 +26,15 @@ final class StoredState {
 
     /** Returns the state that a process would read, or null. */
     static SiteState read(final SimulatedDisk disk) {
-        return later(file -> disk.exists(file) ? disk.read(file) : null);
+        return read(disk, Host.DIRECTORY);
+    }
+
+    /** Does the same for another stream. */
+    static SiteState read(final SimulatedDisk disk, final String directory) {
+        return later(file -> {
+            final String other = file.replace(Host.DIRECTORY, directory);
+            return disk.exists(other) ? disk.read(other) : null;
+        });
     }
 
     static SiteState readDurable(final SimulatedDisk disk) {

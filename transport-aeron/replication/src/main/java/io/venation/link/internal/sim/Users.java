@@ -125,7 +125,9 @@ final class Users {
         missing = last == null
                 ? "no new message is acknowledged" + (lastWriter == null ? "" : " (" + lastWriter.lastWords + ")")
                 : Streams.difference(world, last);
+        missing = missing == null ? world.secondStream.difference(original) : missing;
         if (missing == null) {
+            world.secondStream.audit(original);
             world.audit.requireSafeMessages(last);
             consume(original);
         }

@@ -37,6 +37,7 @@ final class World implements AutoCloseable {
     final ConsumerAudit consumerAudit = new ConsumerAudit(this);
 
     final SetAudit setAudit = new SetAudit(this);
+    final SecondStream secondStream = new SecondStream(this);
 
     /** Null unless the services fail over by themselves. */
     final SimulatedArbiter arbiter;
@@ -94,6 +95,8 @@ final class World implements AutoCloseable {
                 case PERMISSIONS, ONE_WAY -> 35;
                 case FAILOVER, DAMAGE -> 70;
                 case ARBITER -> 30;
+                case TOGETHER -> 15;
+                case LOST_RECORD -> 20;
                 default -> 50;
             };
             final boolean isDrawn = kind.isHabit()
@@ -103,7 +106,11 @@ final class World implements AutoCloseable {
                 faults.add(kind);
             }
         }
-        if (has(LinkFault.ARBITER)) { // it needs sites that all know and trust each other
+        faults.remove(has(LinkFault.ARBITER) ? LinkFault.TOGETHER : LinkFault.LOST_RECORD);
+        final boolean isTogether = has(LinkFault.ARBITER) || has(LinkFault.TOGETHER);
+        if (!isTogether) {
+            faults.remove(LinkFault.SECOND_STREAM);
+        } else { // that needs sites that all know and trust each other
             faults.removeAll(EnumSet.of(
                     LinkFault.SITES, LinkFault.CLONES, LinkFault.PERMISSIONS, LinkFault.PEERS, LinkFault.COMMANDS));
         }
@@ -112,15 +119,15 @@ final class World implements AutoCloseable {
             faults.add(LinkFault.RETENTION);
         }
         final int shape = Math.max(random.nextInt(4), plans(50) && isOperated ? 2 : 0);
-        isChain = shape == 3 && !has(LinkFault.ARBITER);
-        hasService = chance(50) || isOperated || has(LinkFault.ARBITER);
+        isChain = shape == 3 && !isTogether;
+        hasService = chance(50) || isOperated || isTogether;
         arbiter = has(LinkFault.ARBITER) ? new SimulatedArbiter(this) : null;
         holds = chance(50) && has(LinkFault.RETENTION);
         while (hosts.size() < (shape < 2 ? 2 : 3)) {
             hosts.add(newMachine());
         }
         hosts.getFirst().creates = true;
-        hosts.getLast().isDrilled = hasService && shape == 2 && chance(30) && arbiter == null;
+        hosts.getLast().isDrilled = hasService && shape == 2 && chance(30) && !isTogether;
         if (has(LinkFault.PERMISSIONS) && shape >= 2) {
             hosts.get(1 + plan.nextInt(2)).isDrilled = true;
         }

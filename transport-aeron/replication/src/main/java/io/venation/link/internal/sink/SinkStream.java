@@ -8,6 +8,7 @@ import io.venation.journal.JournalDirectory;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.UnprovenReceipts;
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Lineage;
 import io.venation.link.LinkSink;
 import io.venation.link.internal.Environment;
@@ -21,6 +22,7 @@ import io.venation.link.internal.wire.Provenance;
 import io.venation.link.internal.wire.RefusedDatagrams;
 import io.venation.link.internal.wire.SiteFacts;
 import io.venation.receipt.Digest;
+import io.venation.receipt.ReceiptChain;
 import io.venation.seal.FrameVerifier;
 import io.venation.session.SessionException;
 import io.venation.store.StoreException;
@@ -176,10 +178,27 @@ public final class SinkStream implements AutoCloseable {
 
     /** Appends verified frames in this thread. */
     void append(final long address, final int count) {
-        if (!heals) {
+        if (heals) {
+            requireLostFrames(address, count);
+        } else {
             journal.becomeCopy();
         }
         pipeline.append(address, count);
+    }
+
+    /** A clone of this original has the same epoch, but other frames. Only the chain head at the recorded end shows that. */
+    private void requireLostFrames(final long address, final int count) {
+        final ChainPosition end = journal.control().state().end;
+        final long missing = end.sequence() - journal.next();
+        if (missing > 0 && missing <= count) {
+            final ReceiptChain chain = new ReceiptChain(env.kernels());
+            chain.reset(journal.next(), journal.chainHead());
+            chain.append(address + SealedFrameLayout.RECEIPT_OFFSET, SealedFrameLayout.STRIDE, (int) missing);
+            if (!Digest.read(chain.head(), 0).equals(end.chainHead())) {
+                throw giveUp(directory + " has lost frames before frame " + end.sequence()
+                        + ", and its peer has others in their place. To copy that peer, choose a new directory");
+            }
+        }
     }
 
     Peers peers() {

@@ -107,6 +107,17 @@ public final class Arbitration implements Ownership {
     }
 
     @Override
+    public boolean isForeign(final String name, final UUID streamId) {
+        final Row row = client.record() == null ? null : client.record().rows().get(name);
+        return isDeleted(streamId) || (row != null && !row.describes(streamId));
+    }
+
+    @Override
+    public boolean isVoid(final SiteStream stream) {
+        return stream.seat() != null && stream.seat().isBlank() && isForeign(stream.name, stream.streamId());
+    }
+
+    @Override
     public void hurry() {
         turnNs -= TURN_NS;
     }
@@ -135,7 +146,8 @@ public final class Arbitration implements Ownership {
         turnNs = nowNs;
         final ArbiterRecord record = client.record();
         final Map<String, Row> rows = record == null ? Map.of() : record.rows();
-        forEachSeat((stream, seat) -> seat.observe(isDeleted(seat.streamId()) ? null : rows.get(stream.name), nowNs));
+        forEachSeat((stream, seat) ->
+                seat.observe(isForeign(stream.name, seat.streamId()) ? null : rows.get(stream.name), nowNs));
         isOwner = record != null && (rows.isEmpty() || seats().stream().anyMatch(seat -> seat.tag() == record.owner()));
         updateProblem();
         final boolean isConfirmed = answer == RecordClient.Answer.CONFIRMED;
@@ -224,12 +236,13 @@ public final class Arbitration implements Ownership {
             if (isDeleted(seat.streamId())) { // its name can belong to a new stream
                 return;
             }
+            final boolean isForeign = isForeign(stream.name, seat.streamId());
             if (owns && seat.leads() && stream.allows(Order.DELETE)) {
-                rows.remove(stream.name);
+                rows.computeIfPresent(stream.name, (_, row) -> isForeign ? row : null);
                 deleted.add(seat.streamId());
-            } else {
-                final Row row = seat.propose(owns);
-                rows.compute(stream.name, (_, _) -> row);
+            } else if (!isVoid(stream)) {
+                final Row row = seat.propose(owns && !isForeign);
+                rows.compute(stream.name, (_, recorded) -> row == null && isForeign ? recorded : row);
             }
         });
         rows.putAll(seized);
@@ -313,7 +326,8 @@ public final class Arbitration implements Ownership {
                 name,
                 (_, row) -> row.original() == tag || !row.members().contains(tag)
                         ? row
-                        : new Row(row.generation() + 1, row.epochId(), row.position(), row.without(tag))));
+                        : new Row(
+                                row.stream(), row.generation() + 1, row.epochId(), row.position(), row.without(tag))));
         return new ArbiterRecord(record.owner(), record.isPaused(), rows, record.deleted());
     }
 

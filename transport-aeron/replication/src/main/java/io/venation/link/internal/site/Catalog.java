@@ -1,16 +1,18 @@
 package io.venation.link.internal.site;
 
 import io.venation.frame.PrintableText;
+import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.Worker;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
-import org.slf4j.LoggerFactory;
 
 /** Gives a site the streams that its {@link Ownership} lists, and deletes those that it lists as deleted. One thread. */
 final class Catalog implements AutoCloseable {
@@ -24,14 +26,19 @@ final class Catalog implements AutoCloseable {
     /** Removes files, which can take longer than a failover. Null before the first deletion. */
     private Worker remover;
 
+    private final Queue<String> problems = new ConcurrentLinkedQueue<>();
+
     Catalog(final Site site) {
         this.site = site;
     }
 
     void follow(final Set<String> names, final long nowNs) {
+        for (String problem = problems.poll(); problem != null; problem = problems.poll()) {
+            site.options.log().accept(problem);
+        }
         for (final SiteStream stream : List.copyOf(site.streams())) {
             if (stream.streamId() != null
-                    && site.ownership.isDeleted(stream.streamId())
+                    && (site.ownership.isDeleted(stream.streamId()) || site.ownership.isVoid(stream))
                     && !stream.allows(Order.DELETE)) { // that command deletes it
                 delete(stream, nowNs);
             }
@@ -67,7 +74,8 @@ final class Catalog implements AutoCloseable {
 
     private void delete(final SiteStream stream, final long nowNs) {
         if (site.options.directories().isRequired(stream.directory)) {
-            stream.logOnce("the original has deleted the stream. This site keeps it, because it names the directory");
+            stream.logOnce(
+                    "the original has deleted or replaced the stream. This site keeps it, because it names the directory");
             return;
         }
         try {
@@ -75,19 +83,20 @@ final class Catalog implements AutoCloseable {
                 return;
             }
             final Deletion deletion = new Deletion(stream.directory, site.env.clock());
+            final boolean isDeleted = site.ownership.isDeleted(stream.streamId());
             deletion.begin();
             site.list(nowNs);
-            stream.log("deleted the stream, as its original has");
+            stream.log(
+                    isDeleted
+                            ? "deleted the stream, as its original has"
+                            : "deleted an empty stream, because another site has recorded one with this name first");
             remover = remover == null ? site.env.workers().apply("venation-link-delete") : remover;
             remover.execute(() -> {
                 try {
                     deletion.removeFiles();
                 } catch (final IOException e) { // only the thread of the site may use its log
-                    LoggerFactory.getLogger(Catalog.class)
-                            .warn(
-                                    "{}: its files remain. To remove them, run `venation link delete` for it",
-                                    stream.directory,
-                                    e);
+                    problems.add(FileErrors.describe(stream.directory, e)
+                            + ". To remove the remaining files, run `venation link delete` for the stream");
                 }
             });
         } catch (final IOException | IllegalArgumentException e) {

@@ -7,6 +7,7 @@ import io.venation.journal.JournalDirectory;
 import io.venation.journal.JournalGap;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.state.StateFiles;
 import io.venation.link.internal.JournalSearch;
@@ -44,6 +45,9 @@ public final class OrderWait implements AutoCloseable {
 
     /** Null unless a stream of {@code --together} is deleted. */
     private StreamList list;
+
+    /** Whether a new stream exists only when the arbiter has recorded it. */
+    private boolean needsRecord;
 
     private StoreLock lock;
 
@@ -91,6 +95,7 @@ public final class OrderWait implements AutoCloseable {
             final SiteState state = stateOf(other);
             if (state != null && (hasList || state.members != null)) {
                 if (state.role().leads()) {
+                    needsRecord = !hasList;
                     return;
                 }
                 isCopy = true;
@@ -144,8 +149,12 @@ public final class OrderWait implements AutoCloseable {
                 return null;
             }
             try (JournalControl created = JournalControl.open(directory)) {
-                return created.isCopy()
-                        ? "a peer has the stream already, so this site copies it"
+                if (created.isCopy()) {
+                    return "a peer has the stream already, so this site copies it";
+                }
+                final Members members = created.state().members;
+                return needsRecord && (members == null || members.generation() == 0)
+                        ? null
                         : "created the stream, and this site is its original";
             }
         }
@@ -185,7 +194,9 @@ public final class OrderWait implements AutoCloseable {
                         .collect(Collectors.joining(". "));
         return switch (order) {
             case CREATE ->
-                "is not created, because a peer has not answered that it lacks the stream. Each peer must run, must give this site the permission to read the stream, and must not create it too. With --together, a peer with that option must also confirm the entry in .streams. `venation link delete` removes the empty directory";
+                JournalSearch.isJournal(directory)
+                        ? "is not created yet, because the arbiter has not confirmed it. A late confirmation can still create the stream"
+                        : "is not created, because a peer has not answered that it lacks the stream. Each peer must run, must give this site the permission to read the stream, and must not create it too. With --together, a peer with that option must also confirm the entry in .streams. `venation link delete` removes the empty directory";
             case REWIND ->
                 "has not been rewound"
                         + (alerts.isEmpty()

@@ -26,6 +26,16 @@ interface Ownership extends AutoCloseable {
 
     boolean isDeleted(UUID streamId);
 
+    /** Returns whether a stream is deleted, or its name belongs to another one. */
+    default boolean isForeign(final String name, final UUID streamId) {
+        return isDeleted(streamId);
+    }
+
+    /** Returns whether a stream is empty, and was created by a site that no longer was the owner. */
+    default boolean isVoid(final SiteStream stream) {
+        return false;
+    }
+
     /** Returns the work done. */
     int doWork(long nowNs);
 

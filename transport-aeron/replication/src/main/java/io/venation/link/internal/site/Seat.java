@@ -103,6 +103,11 @@ final class Seat {
         return control.header().streamId();
     }
 
+    /** Returns whether the journal has no frames, and this site has never seen a row of it. */
+    boolean isBlank() {
+        return members().generation() == 0 && control.written() == 0 && control.expectedEnd() == 0;
+    }
+
     /** Returns the stored value. */
     Members.Health health() {
         return members().health();
@@ -378,9 +383,13 @@ final class Seat {
         return Math.max(members().generation(), row == null ? 0 : row.generation()) + 1;
     }
 
+    private Row newRow(final long generation, final UUID epochId, final long position, final List<Long> members) {
+        return new Row(streamId().getLeastSignificantBits(), generation, epochId, position, members);
+    }
+
     private Row alone() {
         joining.clear();
-        return new Row(nextGeneration(), control.state().epoch().id(), control.durable(), List.of(tag));
+        return newRow(nextGeneration(), control.state().epoch().id(), control.durable(), List.of(tag));
     }
 
     /** Returns whether only switchovers have led from the recorded epoch to this one. The members then still have all that they had. */
@@ -394,7 +403,7 @@ final class Seat {
     private Row successor(final SiteState state) {
         final List<Long> members = new ArrayList<>(row.without(tag));
         members.addFirst(tag);
-        return new Row(
+        return newRow(
                 nextGeneration(),
                 state.epoch().id(),
                 Math.max(row.position(), state.epoch().sequence()),
@@ -419,7 +428,7 @@ final class Seat {
         for (final long member : members.subList(1, members.size())) {
             position = Math.min(position, control.confirmedBy(member, epochId));
         }
-        return new Row(
+        return newRow(
                 members.equals(row.members()) ? row.generation() : nextGeneration(),
                 epochId,
                 Math.max(position, row.position()),
@@ -470,7 +479,7 @@ final class Seat {
         try (JournalReader reader = new JournalReader(stream.directory, control, stream.site.env.kernels())) {
             return reader.lacksLastFrame()
                     ? null
-                    : new Row(nextGeneration(), UUID.randomUUID(), row.position(), List.of(tag));
+                    : newRow(nextGeneration(), UUID.randomUUID(), row.position(), List.of(tag));
         }
     }
 

@@ -335,13 +335,15 @@ final class SiteStream implements AutoCloseable {
         return exchange == null ? null : reportOf(exchange);
     }
 
-    /** A peer that still has a deleted stream of this name counts as empty. */
+    /** A peer that still has a deleted stream of this name counts as empty. So does one with a foreign stream, for a new copy. */
     private Report reportOf(final ReportExchange exchange) {
         final Report other = exchange.received(name);
         return other != null
                         && other.journal() != null
                         && site.ownership != null
-                        && site.ownership.isDeleted(other.journal().streamId())
+                        && (served == null
+                                ? site.ownership.isForeign(name, other.journal().streamId())
+                                : site.ownership.isDeleted(other.journal().streamId()))
                 ? Report.of(other.site(), Report.Kind.NOTHING)
                 : other;
     }

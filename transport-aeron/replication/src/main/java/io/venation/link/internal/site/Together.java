@@ -3,6 +3,7 @@ package io.venation.link.internal.site;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.wire.Report;
@@ -59,11 +60,26 @@ final class Together implements Ownership {
     @Override
     public boolean allows(final SiteStream stream, final Order order) {
         return stream.isList()
-                && (order == Order.REWIND
+                && ((order == Order.REWIND && !hasRival(stream))
                         || (order == Order.CREATE
                                 && site.streams().stream()
                                         .anyMatch(other ->
                                                 !other.isList() && (other.isWritable() || other.allows(order)))));
+    }
+
+    /** Only the operator can choose between two sites that have both taken over. */
+    private boolean hasRival(final SiteStream own) {
+        return own.streamId() != null
+                && site.links.stream()
+                        .map(own::reportOf)
+                        .anyMatch(report -> report != null
+                                && report.journal() != null
+                                && own.served
+                                                .control
+                                                .state()
+                                                .lineage
+                                                .relationOf(report.journal().lineage())
+                                        == Lineage.Relation.CONFLICT);
     }
 
     @Override

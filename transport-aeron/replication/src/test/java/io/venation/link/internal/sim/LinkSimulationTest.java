@@ -122,6 +122,14 @@ final class LinkSimulationTest {
                 .failure());
     }
 
+    /** A clone heals from the other original, two sites create one stream, and two lists of the streams conflict. */
+    @ParameterizedTest
+    @ValueSource(longs = {933_000_000_016_336L, 1_418, 1_647, 1_993, 3_771})
+    void shouldKeepGuaranteesInRareRunsWithSeveralStreams(final long seed) {
+        assertNull(LinkSimulation.run(seed, EnumSet.range(LinkFault.KILLS, LinkFault.LOST_RECORD), null)
+                .failure());
+    }
+
     @Test
     void shouldFindUncheckedPositionOfSite() throws ReflectiveOperationException {
         new PlantedBug(

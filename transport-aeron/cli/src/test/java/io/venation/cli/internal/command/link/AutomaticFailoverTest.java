@@ -3,6 +3,8 @@ package io.venation.cli.internal.command.link;
 import static io.venation.cli.internal.command.link.JournalCommands.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.aeron.FreePort;
@@ -10,17 +12,25 @@ import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.SiteState;
+import io.venation.link.Acknowledgement;
 import io.venation.link.Failover;
 import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.EtcdArbiter;
 import io.venation.link.internal.arbiter.RecordClient;
+import io.venation.log.Log;
+import io.venation.log.NotStoredException;
+import io.venation.log.Site;
+import io.venation.security.KeyDirectory;
+import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -227,6 +237,28 @@ final class AutomaticFailoverTest {
                 write("a", "three");
             }
         }
+    }
+
+    @Test
+    void shouldRefuseAnAppendBelowTheMinimum() throws Exception {
+        final KeyDirectory keys = new KeyDirectory(folder.resolve("keys"));
+        keys.trust("b", new KeyDirectory(folder.resolve("other")).key().id(), addresses.get("b"), "read:*");
+        at("a/orders").write("write --lines", "one");
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false);
+                Site site = Site.builder(folder.resolve("a"))
+                        .keys(keys)
+                        .listen(addresses.get("a"))
+                        .acknowledge(Acknowledgement.IN_SYNC)
+                        .failover(new Failover(URI.create(etcd.url()), null, null, null, 2, Duration.ofSeconds(3)))
+                        .start()) {
+            final Log log = site.log("orders");
+            Turns.until(() ->
+                    log.role().isOriginal() && at("a/orders").out("status").contains("has 1 of the 2 sites"));
+            final ExecutionException refusal = assertThrows(ExecutionException.class, log.append(new byte[1])::get);
+            assertInstanceOf(NotStoredException.class, refusal.getCause());
+            assertContains("only 1 of the 2 required sites", refusal.getMessage());
+        }
+        assertEquals("one\n", at("a/orders").out("read"));
     }
 
     @Test
