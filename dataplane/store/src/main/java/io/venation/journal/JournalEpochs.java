@@ -70,10 +70,15 @@ final class JournalEpochs {
         final Digest head;
         try (JournalReader reader = new JournalReader(directory, control, kernels)) {
             final Digest known = reader.chainHead(first);
-            if (known == null && first == control.first()) {
-                beginChain(first);
+            final JournalGap before = JournalGap.list(directory).stream()
+                    .filter(gap -> gap.end() == first)
+                    .findAny()
+                    .orElse(null);
+            head = Objects.requireNonNullElse(
+                    known, before == null || before.chainHead() == null ? SegmentHeader.NO_HEAD : before.chainHead());
+            if (known == null && (first == control.first() || before != null)) {
+                beginChain(first, head);
             }
-            head = Objects.requireNonNullElse(known, SegmentHeader.NO_HEAD);
         }
         final Epoch epoch = control.state()
                 .epoch()
@@ -81,12 +86,12 @@ final class JournalEpochs {
         return control.state().lineage.with(epoch);
     }
 
-    /** Replaces the lost header of the first kept segment. No frame before it is left to give its chain head, so a new chain begins. */
-    private void beginChain(final long first) throws IOException {
+    /** Replaces the lost header of a segment that follows no frame. Unless a gap has recorded its chain head, a new chain begins. */
+    private void beginChain(final long first, final Digest head) throws IOException {
         final Path path = SegmentFiles.path(directory, first);
         try (FileChannel file = StoreFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             StoreFiles.write(
-                    file, control.header().at(first, SegmentHeader.NO_HEAD).page(control.file.format()), 0);
+                    file, control.header().at(first, head).page(control.file.format()), 0);
             files.force(path, file);
         }
         files.forceDirectory(directory);

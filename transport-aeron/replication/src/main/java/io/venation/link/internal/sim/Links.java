@@ -73,6 +73,7 @@ final class Links {
         if (world.chance(10)
                 && host.holdings.reign != null
                 && other.running(ServiceProgram.class).isEmpty()) {
+            world.siteAudit.onForget(host);
             Command.run(world, host, "forget " + other, process -> Retirement.forget(process.directory, other.name));
         }
     }

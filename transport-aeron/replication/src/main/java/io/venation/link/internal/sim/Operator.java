@@ -193,6 +193,9 @@ final class Operator {
                     latest.stop(WriterProgram.class);
                 }
                 promote(latest, true);
+                if (world.arbiter != null && world.arbiter.hasLostRecord() && latest.equals(original)) {
+                    remedyCopies(); // a new record needs their consent
+                }
             } else if (world.roles.isRolledBack()
                     && world.hosts.stream().allMatch(host -> host.holdings.reign == null)) {
                 world.trace("no site has the stream, so " + original + " creates it again");

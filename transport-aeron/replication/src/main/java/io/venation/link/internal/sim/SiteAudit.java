@@ -56,6 +56,11 @@ final class SiteAudit {
         }
     }
 
+    /** With the entry of a site, the operator also removes what is known of its frames. */
+    void onForget(final Host host) {
+        overtaken.remove(host);
+    }
+
     private static End end(final Host host, final Reign reign) {
         host.holdings.scan();
         return new End(reign, host.holdings.everDurable.cardinality());
