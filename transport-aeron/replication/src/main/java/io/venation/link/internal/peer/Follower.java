@@ -1,5 +1,6 @@
 package io.venation.link.internal.peer;
 
+import io.venation.journal.JournalGap;
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.StreamContent;
@@ -59,6 +60,9 @@ public final class Follower {
         final long awaited = Watermark.firstAwaited(control);
         if (first > awaited || awaited >= control.durable() || control.content() == StreamContent.BYTES) {
             return first <= awaited;
+        }
+        if (JournalGap.list(all.directory).stream().anyMatch(gap -> gap.end() == first)) {
+            return true; // no message continues across a gap
         }
         try (MessageSearch search = new MessageSearch(all.directory, control, all.env.kernels())) {
             return first <= search.startOf(search.endBefore(awaited).number());

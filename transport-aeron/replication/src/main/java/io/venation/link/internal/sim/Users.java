@@ -105,7 +105,7 @@ final class Users {
         }
         nextMs = world.nowMs() + CHECK_MS;
         // The retention can delete the start of the last message, before a new copy has been compared.
-        final boolean isOld = world.has(LinkFault.RETENTION) && world.nowMs() - writtenMs > REWRITE_MS;
+        final boolean isOld = world.has(LinkFault.RETENTION) && world.nowMs() - writtenMs > (world.arbiter == null ? REWRITE_MS : REWRITE_MS / 4);
         if (lastWriter != null && (!lastWriter.host.equals(original) || (isOld && lastWriter.result() != null))) {
             lastWriter.stop();
         }
