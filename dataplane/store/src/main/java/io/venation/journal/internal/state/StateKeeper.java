@@ -238,7 +238,9 @@ public final class StateKeeper {
         try {
             final long[] segments = hint == stored ? new long[0] : segmentFiles.list();
             // An earlier release raises the hint by one segment at a time, before it deletes that segment.
-            if (segments.length == 0 || hint > segments[Math.min(1, segments.length - 1)]) {
+            if (segments.length == 0
+                    || hint > segments[Math.min(1, segments.length - 1)]
+                    || hint != current().header.segmentOf(hint)) {
                 return stored;
             }
             final long first = Math.clamp(segments[0], Math.min(hint, stored), Math.max(hint, stored));

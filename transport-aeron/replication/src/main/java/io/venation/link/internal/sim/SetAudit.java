@@ -62,8 +62,15 @@ final class SetAudit {
 
     void onRow(final Row row) {
         noteDeletions();
+        final Host next = ownerOf(row.original());
+        if (next != null
+                && next.holdings.state != null
+                && next.holdings.state.epoch().id().equals(row.epochId())
+                && next.holdings.state.epoch().cause() == Epoch.Cause.SWITCHOVER) {
+            original = next; // the operator can choose a site that keeps less
+        }
         acknowledged.forEach(message -> check(row, message));
-        original = ownerOf(row.original());
+        original = next;
     }
 
     private void check(final Row row, final Message message) {

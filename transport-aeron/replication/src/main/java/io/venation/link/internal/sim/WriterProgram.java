@@ -1,5 +1,6 @@
 package io.venation.link.internal.sim;
 
+import io.venation.seal.ResultCode;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.Acknowledgement;
@@ -153,6 +154,7 @@ final class WriterProgram extends Program {
                     && writer.failure().getMessage().contains("link promote")
                     && world.nowMs() - runningMs < SWITCHOVER_MS
                     && acknowledged < writer.tracker.writtenCount()
+                    && writer.outlet.state() != ResultCode.DISK_FULL // a part of a batch has no ticket
                     && writer.tracker.writtenCount() > writer.recovered.number()) {
                 world.fail(this + " leaves message " + acknowledged + " in doubt in a switchover");
             }

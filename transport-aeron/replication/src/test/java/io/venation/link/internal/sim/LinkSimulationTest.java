@@ -122,9 +122,9 @@ final class LinkSimulationTest {
                 .failure());
     }
 
-    /** A clone heals from the other original, a header after a gap is lost, two sites create one stream, and two lists conflict. */
+    /** A clone heals from the other original, a header after a gap or the first frame is damaged, two sites create one stream, and two lists conflict. */
     @ParameterizedTest
-    @ValueSource(longs = {933_000_000_016_336L, 936_000_000_000_399L, 1_418, 1_647, 1_993, 3_771})
+    @ValueSource(longs = {933_000_000_016_336L, 936_000_000_000_399L, 936_000_000_003_635L, 1_418, 1_647, 1_993, 3_771})
     void shouldKeepGuaranteesInRareRunsWithSeveralStreams(final long seed) {
         assertNull(LinkSimulation.run(seed, EnumSet.range(LinkFault.KILLS, LinkFault.LOST_RECORD), null)
                 .failure());
