@@ -213,7 +213,11 @@ final class Operator {
                     .filter(host -> original.advises(host.name + " has frames that"))
                     .findFirst()
                     .ifPresent(host -> promote(host, true));
-            original.advice.removeIf(line -> line.contains("promote --force` there"));
+            original.advice.removeIf(line -> line.contains("promote --force` there") && !line.contains("add --force"));
+            if (original.advises("add --force")) {
+ recordGap();
+ original.advice.clear();
+ }
         } else if (original.holdings.isDamaged && !Command.verify(world, original)) {
             if (world.isChain) {
                 connectAllSites();

@@ -95,6 +95,8 @@ final class PromoteProgram extends Program {
         final boolean namesOriginal = refusal.contains("is still the original");
         if (namesOriginal && !hadOriginal && !hasOriginal()) {
             world.fail(this + " names an original, but there is none: " + refusal);
+        } else if (refusal.contains("as soon as possible")) {
+            world.trace(this + ": the services continue");
         } else if (namesOriginal || (refusal.contains("is not promoted") && !refusal.contains("handed over"))) {
             world.siteAudit.onFinalRefusal(host, refusal);
         }

@@ -114,9 +114,9 @@ final class Roles {
         return reign;
     }
 
-    /** The operator can have replaced the row meanwhile. */
+    /** The operator can have replaced the row meanwhile, or the arbiter can have lost it. */
     private boolean isRecorded(final Epoch epoch) {
-        return world.setAudit.isRecorded(epoch) || (world.arbiter != null && world.setAudit.isWaived);
+        return world.setAudit.isRecorded(epoch) || (world.arbiter != null && (world.setAudit.isWaived || world.arbiter.hasLostRecord()));
     }
 
     private void checkRole(final Host host, final SiteState state, final Reign reign) {

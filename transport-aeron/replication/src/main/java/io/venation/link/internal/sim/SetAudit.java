@@ -1,5 +1,6 @@
 package io.venation.link.internal.sim;
 
+import io.venation.journal.JournalGap;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Epoch;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
@@ -67,7 +68,12 @@ final class SetAudit {
                 && next.holdings.state != null
                 && next.holdings.state.epoch().id().equals(row.epochId())
                 && next.holdings.state.epoch().cause() == Epoch.Cause.SWITCHOVER) {
-            original = next; // the operator can choose a site that keeps less
+            original = next; // the operator can choose a site that keeps less, or has a gap
+            try {
+                JournalGap.list(next.directory()).forEach(gap -> deletedEnd = Math.max(deletedEnd, gap.end()));
+            } catch (final IOException _) {
+                // a gap that cannot be read excuses nothing
+            }
         }
         acknowledged.forEach(message -> check(row, message));
         original = next;

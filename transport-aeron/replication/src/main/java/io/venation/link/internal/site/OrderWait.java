@@ -153,7 +153,7 @@ public final class OrderWait implements AutoCloseable {
                     return "a peer has the stream already, so this site copies it";
                 }
                 final Members members = created.state().members;
-                return needsRecord && (members == null || members.generation() == 0)
+                return (members == null ? needsRecord : members.generation() == 0)
                         ? null
                         : "created the stream, and this site is its original";
             }

@@ -368,7 +368,7 @@ final class Seat {
                                     || (isOwner
                                             && row == null
                                             && members().generation() == 0
-                                            && stream.hasCreated(streamId())))
+                                            && (isBlank() || stream.hasCreated(streamId()))))
                             && stream.served.isInPlace()
                     ? alone()
                     : null; // an older row would let a dropped member take over
