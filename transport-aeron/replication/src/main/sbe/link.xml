@@ -161,4 +161,7 @@
     <sbe:message name="FetchPart" id="20" sinceVersion="4" description="either end: the next bytes of the requested sealed frames">
         <data name="content" id="1" type="varBytes" description="up to 6,224 bytes; empty at the end of the answer"/>
     </sbe:message>
+    <sbe:message name="ConsumerCheck" id="21" sinceVersion="4" description="source: the sink returns it when all earlier positions of the lane are durable">
+        <field name="ticket" id="1" type="int64" description="rises with each check"/>
+    </sbe:message>
 </sbe:messageSchema>

@@ -8,7 +8,14 @@ public final class WakingThread implements AutoCloseable {
     private volatile boolean isClosed;
 
     public WakingThread(final String name, final Runnable loop) {
-        thread = Thread.ofPlatform().name(name).daemon().unstarted(loop);
+        this(name, loop, false);
+    }
+
+    /** If {@code isShared} is true, the thread is a virtual one, and so shares the threads of the system with others. */
+    public WakingThread(final String name, final Runnable loop, final boolean isShared) {
+        thread = (isShared ? Thread.ofVirtual() : Thread.ofPlatform().daemon())
+                .name(name)
+                .unstarted(loop);
     }
 
     /** Starts the thread, unless it has started before. One caller at a time. */

@@ -90,8 +90,7 @@ final class JournalEpochs {
     private void beginChain(final long first, final Digest head) throws IOException {
         final Path path = SegmentFiles.path(directory, first);
         try (FileChannel file = StoreFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            StoreFiles.write(
-                    file, control.header().at(first, head).page(control.file.format()), 0);
+            StoreFiles.write(file, control.header().at(first, head).page(control.file.format()), 0);
             files.force(path, file);
         }
         files.forceDirectory(directory);

@@ -1,6 +1,7 @@
 package io.venation.journal;
 
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamSettings;
 import io.venation.journal.internal.control.RetentionClock;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -14,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Limits the size and the age of a journal. The segment of the last durable frame always stays, and so do later ones and
  * those that still wait for their acknowledgement by other sites ({@link JournalControl#requireSites}). A {@link RetentionHold} keeps
- * more. Each deletion of data that a known site or consumer lacks is logged and counted.
+ * more. The settings of a Kafka topic replace these limits. Each deletion of data that a known site or consumer lacks is logged and counted.
  *
  * <p>A segment ages only while its machine runs, so a jump of the system's clock deletes no segment early. After a jump, or after the
  * machine was off, segments stay longer for a few periods of {@code ageMs}.
@@ -55,10 +56,29 @@ public record Retention(long bytes, long ageMs) {
             final long uptimeMs,
             final Consumer<String> log)
             throws IOException {
+        final SegmentHeader header = control.header();
+        final StreamSettings settings = header.segmentOf(control.first()) < header.segmentOf(control.durable())
+                ? StreamSettings.read(directory, control)
+                : StreamSettings.NONE;
+        final Retention limits = settings == null
+                ? ALL
+                : new Retention(settings.limit(StreamSettings.BYTES, bytes), settings.limit(StreamSettings.AGE, ageMs));
+        limits.delete(directory, control, settings == null ? 0 : settings.start(), nowMs, uptimeMs, log);
+    }
+
+    /** Also deletes the segments that have only messages before a start. */
+    private void delete(
+            final Path directory,
+            final JournalControl control,
+            final long start,
+            final long nowMs,
+            final long uptimeMs,
+            final Consumer<String> log)
+            throws IOException {
         final long oldestMs =
                 SegmentFiles.modifiedMs(directory, control.header().segmentOf(control.first()));
         final long timeMs = RetentionClock.advance(control.hints, nowMs, uptimeMs, oldestMs, ageMs);
-        if (equals(ALL)) {
+        if (equals(ALL) && start == 0) {
             return;
         }
         final long[] segments = SegmentFiles.list(directory);
@@ -71,7 +91,7 @@ public record Retention(long bytes, long ageMs) {
         for (int i = 0; i < segments.length - 1 && segments[i + 1] <= control.deletable(); i++) {
             final Path path = SegmentFiles.path(directory, segments[i]);
             final boolean isOld = timeMs - SegmentFiles.modifiedMs(directory, segments[i]) > ageMs;
-            if (!isOld && i >= excessCount) {
+            if (!isOld && i >= excessCount && !precedes(directory, control, segments[i + 1], start)) {
                 break;
             }
             final long first = Math.max(control.first(), segments[i]); // another process may delete segments too
@@ -89,6 +109,18 @@ public record Retention(long bytes, long ageMs) {
         final long firstSegment = control.header().segmentOf(control.first()); // a saved tail starts inside it
         SegmentFiles.delete(directory, SegmentFiles.HEADS_PREFIX, 0, firstSegment); // also those left by a kill
         JournalGap.delete(directory, 0, control.first());
+    }
+
+    private static boolean precedes(
+            final Path directory, final JournalControl control, final long sequence, final long start)
+            throws IOException {
+        if (start == 0) {
+            return false;
+        }
+        try (MessageNumbers numbers = new MessageNumbers(directory, control)) {
+            final long count = numbers.startedBefore(sequence);
+            return count != MessageNumbers.UNKNOWN && count <= start;
+        }
     }
 
     /** Returns how many of the oldest segments exceed the size. The newest still grows, so it counts with its expected length. */

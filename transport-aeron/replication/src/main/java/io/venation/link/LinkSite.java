@@ -78,6 +78,14 @@ public final class LinkSite implements Agent, AutoCloseable {
         default Path together() {
             return null;
         }
+
+        /**
+         * Returns whether each stream that this site creates is for messages with keys and headers, as Kafka's producers write them. Otherwise
+         * its first writer chooses the format, which is the default.
+         */
+        default boolean hasTopics() {
+            return false;
+        }
     }
 
     /**
@@ -225,6 +233,11 @@ public final class LinkSite implements Agent, AutoCloseable {
             @Override
             public void add(final String name) throws IOException {
                 directories.add(name);
+            }
+
+            @Override
+            public boolean hasTopics() {
+                return directories.hasTopics();
             }
 
             @Override

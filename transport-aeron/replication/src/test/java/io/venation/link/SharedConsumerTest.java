@@ -12,6 +12,7 @@ import io.venation.journal.StreamContent;
 import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.ReadPosition;
 import io.venation.journal.internal.SharedFile;
+import io.venation.journal.internal.SharedRoom;
 import io.venation.message.MessageHandler;
 import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
@@ -278,7 +279,7 @@ final class SharedConsumerTest extends LinkSites {
     @Test
     void shouldRefuseTooManySharedConsumers() throws Exception {
         write("a", texts("m", 1));
-        for (int i = 0; i < SharedFile.CONSUMER_LIMIT; i++) {
+        for (int i = 0; i < SharedRoom.CONSUMER_LIMIT; i++) {
             Files.createFile(Files.createDirectories(Consumers.directoryOf(folder.resolve("a"), "c" + i))
                     .resolve(SharedFile.LOCK_NAME));
         }

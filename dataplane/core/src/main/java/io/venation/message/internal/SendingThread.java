@@ -43,9 +43,15 @@ public final class SendingThread implements AutoCloseable {
 
     /** Prepares the thread. If {@code isInvoked} is true, it never starts, and the owner calls {@link #doWork} instead. */
     public SendingThread(final String name, final ErrorHandler errorHandler, final boolean isInvoked) {
+        this(name, errorHandler, isInvoked, false);
+    }
+
+    /** Prepares a thread that can be {@linkplain WakingThread shared}. */
+    public SendingThread(
+            final String name, final ErrorHandler errorHandler, final boolean isInvoked, final boolean isShared) {
         this.errorHandler = errorHandler;
         this.isInvoked = isInvoked;
-        thread = new WakingThread(name, Loops.lasting(this::run));
+        thread = new WakingThread(name, Loops.lasting(this::run), isShared);
     }
 
     /** Creates a sender that this thread serves. */

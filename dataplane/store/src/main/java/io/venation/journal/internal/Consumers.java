@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -13,7 +14,14 @@ public final class Consumers {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
+    /** The link's own shared positions: {@link StreamSettings} and {@link Conflict}s. */
+    private static final Pattern RESERVED = Pattern.compile("\\.(settings|conflict-[0-9a-f-]{36})");
+
     private Consumers() {}
+
+    public static boolean isReserved(final String name) {
+        return RESERVED.matcher(name).matches();
+    }
 
     public static boolean isName(final String name) {
         return NAME.matcher(name).matches();
@@ -34,13 +42,18 @@ public final class Consumers {
 
     /** Returns the names that have a directory, in order. Some can be without a position. */
     public static List<String> names(final Path directory) throws IOException {
+        return names(directory, Consumers::isName);
+    }
+
+    /** Does the same for the names that pass a test. */
+    public static List<String> names(final Path directory, final Predicate<String> isWanted) throws IOException {
         final Path parent = directory.resolve(DIRECTORY);
         if (!Files.isDirectory(parent) || !Files.isReadable(parent)) {
             return List.of();
         }
         try (Stream<Path> paths = Files.list(parent)) {
             return paths.map(path -> path.getFileName().toString())
-                    .filter(Consumers::isName)
+                    .filter(isWanted)
                     .sorted()
                     .toList();
         }

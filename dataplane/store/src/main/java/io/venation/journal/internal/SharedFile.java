@@ -7,15 +7,19 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -28,10 +32,14 @@ public final class SharedFile {
     public static final String NAME = "shared";
     public static final String LOCK_NAME = "shared.lock";
 
-    /** Most shared consumers of a journal, including the removed ones. */
-    public static final int CONSUMER_LIMIT = 256;
+    /** Exists from before the lock file until the first position is durable, and while the directory is being deleted. */
+    private static final String ABSENT_NAME = "shared.absent";
 
     private static final int PAGE_LENGTH = ConsumerFile.PAGE_LENGTH;
+
+    /** A long note continues so far after the start of its page. */
+    private static final int REST_OFFSET = 2 * PAGE_LENGTH;
+
     private static final int MAGIC = ('V' << 24) | ('C' << 16) | ('S' << 8) | 1;
     private static final int CHECKSUM_OFFSET = 4;
     private static final int FIELDS_OFFSET = 8;
@@ -64,7 +72,8 @@ public final class SharedFile {
 
     /** Returns whether this site has had a position. If only the lock file is left, the position counts as damaged. */
     public boolean exists() {
-        return Files.exists(own.resolve(NAME)) || Files.exists(own.resolve(LOCK_NAME));
+        return Files.exists(own.resolve(NAME))
+                || (Files.exists(own.resolve(LOCK_NAME)) && !Files.exists(own.resolve(ABSENT_NAME)));
     }
 
     /** Returns the position in the present epoch, or null if the file is missing, damaged or from another stream. */
@@ -85,39 +94,45 @@ public final class SharedFile {
     }
 
     private Page readPage() throws IOException {
-        final byte[] bytes = new byte[2 * PAGE_LENGTH];
+        final byte[] bytes = new byte[4 * PAGE_LENGTH];
         try (FileChannel file = StoreFiles.openExisting(own.resolve(NAME), false)) {
             StoreFiles.read(file, ByteBuffer.wrap(bytes), 0);
         } catch (final NoSuchFileException _) {
             return null;
         }
-        final Page even = decode(Arrays.copyOf(bytes, PAGE_LENGTH));
-        final Page odd = decode(Arrays.copyOfRange(bytes, PAGE_LENGTH, bytes.length));
+        final Page even = decode(bytes, 0);
+        final Page odd = decode(bytes, PAGE_LENGTH);
         return even == null || (odd != null && odd.number > even.number) ? odd : even;
     }
 
-    private Page decode(final byte[] bytes) throws IOException {
+    private Page decode(final byte[] file, final int offset) {
+        final byte[] bytes = Arrays.copyOfRange(file, offset, offset + 2 * PAGE_LENGTH);
+        System.arraycopy(file, offset + REST_OFFSET, bytes, PAGE_LENGTH, PAGE_LENGTH);
         final DataInputStream in = Fields.decoder(bytes);
-        if (in.readInt() != MAGIC
-                || in.readInt() != checksum(bytes)
-                || !Fields.readId(in).equals(control.header().streamId())) {
+        try {
+            if (in.readInt() != MAGIC
+                    || in.readInt() != checksum(bytes)
+                    || !Fields.readId(in).equals(control.header().streamId())) {
+                return null;
+            }
+            return new Page(in.readLong(), in.readLong(), SharedPosition.read(in, in.readLong()));
+        } catch (final IOException _) { // its second part is torn
             return null;
         }
-        return new Page(in.readLong(), in.readLong(), SharedPosition.read(in, in.readLong()));
     }
 
+    /** Returns one page, or two for a long note. */
     private byte[] encode(final long number, final long siteId, final SharedPosition position) {
-        final byte[] bytes = Arrays.copyOf(
-                Fields.encode(out -> {
-                    out.writeInt(MAGIC);
-                    out.writeInt(0);
-                    Fields.writeId(out, control.header().streamId());
-                    out.writeLong(number);
-                    out.writeLong(siteId);
-                    out.writeLong(position.generation());
-                    position.write(out);
-                }),
-                PAGE_LENGTH);
+        final byte[] fields = Fields.encode(out -> {
+            out.writeInt(MAGIC);
+            out.writeInt(0);
+            Fields.writeId(out, control.header().streamId());
+            out.writeLong(number);
+            out.writeLong(siteId);
+            out.writeLong(position.generation());
+            position.write(out);
+        });
+        final byte[] bytes = Arrays.copyOf(fields, Math.ceilDiv(fields.length, PAGE_LENGTH) * PAGE_LENGTH);
         ByteBuffer.wrap(bytes).putInt(CHECKSUM_OFFSET, checksum(bytes));
         return bytes;
     }
@@ -129,7 +144,7 @@ public final class SharedFile {
     }
 
     /**
-     * Changes the position durably, and tells the link.
+     * Changes the position durably, and tells the link. After an error of the disk, the former position counts.
      *
      * @param waits whether to wait for another process that changes it.
      * @param ids   returns a random id, if the file is new.
@@ -146,27 +161,72 @@ public final class SharedFile {
                             + " needs. Run the consumer as the owner of the journal");
         }
         if (!exists()) {
-            requireRoom();
-            Files.createDirectories(own);
+            new SharedRoom(directory, control).require(name, waits);
         }
-        synchronized (MONITORS[Math.floorMod(Objects.hash(control.header().streamId(), name), MONITORS.length)]) {
-            try (FileChannel file = StoreFiles.open(
-                            own.resolve(LOCK_NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        synchronized (monitor()) {
+            if (!exists()) {
+                createDirectory(own.getParent());
+                createDirectory(own);
+                markAbsent();
+            }
+            try (FileChannel file = openLock();
                     SystemLock lock = waits ? SystemLock.take(file) : SystemLock.tryTake(file, false)) {
                 return lock == null ? null : change(offered, ids, rule);
             }
         }
     }
 
-    private void requireRoom() throws IOException {
-        final long count = Consumers.names(directory).stream()
-                .filter(other -> new SharedFile(directory, control, other).exists())
-                .count();
-        if (count >= CONSUMER_LIMIT) {
-            throw new StoreException(
-                    directory,
-                    "has " + CONSUMER_LIMIT + " shared consumers, including removed ones, so " + name
-                            + " cannot be shared. Use the name of a removed one");
+    /** Creates no parent, because the operator can have deleted the stream. */
+    private static void createDirectory(final Path path) throws IOException {
+        try {
+            Files.createDirectory(path);
+        } catch (final FileAlreadyExistsException _) {
+            // it belongs to an earlier attempt, or to another consumer
+        }
+    }
+
+    private Object monitor() {
+        return MONITORS[Math.floorMod(Objects.hash(control.header().streamId(), name), MONITORS.length)];
+    }
+
+    private FileChannel openLock() throws IOException {
+        return StoreFiles.open(own.resolve(LOCK_NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    }
+
+    private void markAbsent() throws IOException {
+        StoreFiles.open(own.resolve(ABSENT_NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
+                .close();
+    }
+
+    /** Deletes the position at this site only, if it passes a test. Returns whether it has. */
+    boolean forget(final Predicate<SharedPosition> isDispensable) throws IOException {
+        synchronized (monitor()) {
+            try (FileChannel file = openLock();
+                    SystemLock lock = SystemLock.tryTake(file, false)) {
+                final SharedPosition position = lock == null ? null : read();
+                if (position == null || !isDispensable.test(position)) {
+                    return false;
+                }
+                markAbsent();
+                for (final String part : List.of(NAME, LOCK_NAME, ABSENT_NAME)) {
+                    Files.deleteIfExists(own.resolve(part));
+                }
+                Files.delete(own);
+            } catch (final DirectoryNotEmptyException _) {
+                // a consumer of this site has used it
+            }
+            return true;
+        }
+    }
+
+    /** Makes the position durable, even if a killed process has written it. */
+    public void force() throws IOException {
+        try (FileChannel file = StoreFiles.openExisting(own.resolve(NAME), true)) {
+            StoreFiles.PLAIN.force(own.resolve(NAME), file);
+        }
+        if (Files.exists(own.resolve(ABSENT_NAME))) {
+            StoreFiles.PLAIN.forceDirectory(own);
+            Files.deleteIfExists(own.resolve(ABSENT_NAME));
         }
     }
 
@@ -204,21 +264,37 @@ public final class SharedFile {
     }
 
     private void create(final long siteId, final SharedPosition position) throws IOException {
+        final byte[] even = encode(0, siteId, position);
+        final byte[] odd = encode(1, siteId, position);
+        final ByteBuffer bytes = ByteBuffer.allocate(2 * even.length);
+        for (int offset = 0; offset < even.length; offset += PAGE_LENGTH) {
+            bytes.put(even, offset, PAGE_LENGTH).put(odd, offset, PAGE_LENGTH);
+        }
         StoreFiles.PLAIN.forceDirectory(directory);
         StoreFiles.PLAIN.forceDirectory(own.getParent());
-        StoreFiles.PLAIN.replace(
-                own.resolve(NAME),
-                ByteBuffer.allocate(2 * PAGE_LENGTH)
-                        .put(encode(0, siteId, position))
-                        .put(encode(1, siteId, position))
-                        .flip());
+        try {
+            StoreFiles.PLAIN.replace(own.resolve(NAME), bytes.flip());
+        } catch (final IOException e) {
+            Files.deleteIfExists(own.resolve(NAME));
+            throw e;
+        }
+        Files.deleteIfExists(own.resolve(ABSENT_NAME));
     }
 
     private void writePage(final long number, final long siteId, final SharedPosition position) throws IOException {
         final Path path = own.resolve(NAME);
+        final byte[] bytes = encode(number, siteId, position);
+        final long offset = (number & 1) * PAGE_LENGTH;
         try (FileChannel file = StoreFiles.openExisting(path, true)) {
-            StoreFiles.write(file, ByteBuffer.wrap(encode(number, siteId, position)), (number & 1) * PAGE_LENGTH);
-            StoreFiles.PLAIN.force(path, file);
+            StoreFiles.write(
+                    file, ByteBuffer.wrap(bytes, PAGE_LENGTH, bytes.length - PAGE_LENGTH), offset + REST_OFFSET);
+            StoreFiles.write(file, ByteBuffer.wrap(bytes, 0, PAGE_LENGTH), offset);
+            try {
+                StoreFiles.PLAIN.force(path, file);
+            } catch (final IOException e) { // the page would stay readable, and no later force would include it
+                StoreFiles.write(file, ByteBuffer.allocate(Integer.BYTES), offset);
+                throw e;
+            }
         }
     }
 }

@@ -21,9 +21,16 @@ import java.util.stream.Collectors;
  * @param versions   a version vector: by the id of each site, the number of its last commit. It keeps the {@value #SITE_LIMIT} highest.
  * @param isRemoved  whether the consumer was removed.
  * @param origin     of the last commit.
+ * @param note       of the last commit, or null.
  */
 public record SharedPosition(
-        long next, UUID epochId, long generation, Map<Long, Long> versions, boolean isRemoved, Origin origin) {
+        long next,
+        UUID epochId,
+        long generation,
+        Map<Long, Long> versions,
+        boolean isRemoved,
+        Origin origin,
+        CommitNote note) {
     public static final int SITE_LIMIT = 64;
 
     private static final long VERSION_LIMIT = Long.MAX_VALUE / 2;
@@ -45,7 +52,7 @@ public record SharedPosition(
             final long generation,
             final Map<Long, Long> versions,
             final boolean isRemoved) {
-        this(next, epochId, generation, versions, isRemoved, new Origin(VERSION_LIMIT, next, false, true));
+        this(next, epochId, generation, versions, isRemoved, new Origin(VERSION_LIMIT, next, false, true), null);
     }
 
     public SharedPosition {
@@ -76,7 +83,8 @@ public record SharedPosition(
                         Math.min(origin.epochNumber, latest),
                         Math.min(origin.first, valid),
                         origin.isFromOriginal,
-                        origin.isPermitted));
+                        origin.isPermitted),
+                note);
     }
 
     /** Returns this position as the commit of a site that supersedes another position, which can be null. */
@@ -106,13 +114,15 @@ public record SharedPosition(
         final SharedPosition winner = wins ? this : other;
         final boolean isEqual = next == other.next && isRemoved == other.isRemoved;
         final BinaryOperator<Boolean> combine = isEqual && includesOther ? Boolean::logicalOr : Boolean::logicalAnd;
-        return winner.with(
-                joined,
-                new Origin(
-                        Math.max(origin.epochNumber, other.origin.epochNumber),
-                        isEqual ? Math.min(origin.first, other.origin.first) : winner.origin.first,
-                        combine.apply(origin.isFromOriginal, other.origin.isFromOriginal),
-                        combine.apply(origin.isPermitted, other.origin.isPermitted)));
+        final CommitNote later = CommitNote.LATER.compare(note, other.note) >= 0 ? note : other.note;
+        return winner.with(isEqual ? later : winner.note)
+                .with(
+                        joined,
+                        new Origin(
+                                Math.max(origin.epochNumber, other.origin.epochNumber),
+                                isEqual ? Math.min(origin.first, other.origin.first) : winner.origin.first,
+                                combine.apply(origin.isFromOriginal, other.origin.isFromOriginal),
+                                combine.apply(origin.isPermitted, other.origin.isPermitted)));
     }
 
     /** A consumer that has begun after the other position would skip the messages between them. */
@@ -129,7 +139,11 @@ public record SharedPosition(
     }
 
     private SharedPosition with(final Map<Long, Long> all, final Origin newOrigin) {
-        return new SharedPosition(next, epochId, generation, all, isRemoved, newOrigin);
+        return new SharedPosition(next, epochId, generation, all, isRemoved, newOrigin, note);
+    }
+
+    public SharedPosition with(final CommitNote newNote) {
+        return new SharedPosition(next, epochId, generation, versions, isRemoved, origin, newNote);
     }
 
     /** Writes all fields except the generation. */
@@ -147,6 +161,9 @@ public record SharedPosition(
         out.writeLong(origin.first);
         out.writeBoolean(origin.isFromOriginal);
         out.writeBoolean(origin.isPermitted);
+        if (Fields.writePresence(out, note)) {
+            note.write(out);
+        }
     }
 
     /** Reads a position, which can come from another site. */
@@ -165,6 +182,7 @@ public record SharedPosition(
                         in.readBoolean(),
                         in.readBoolean())
                 : new Origin(-1, next, false, true);
-        return new SharedPosition(next, epochId, generation, versions, isRemoved, origin);
+        return new SharedPosition(
+                next, epochId, generation, versions, isRemoved, origin, in.read() > 0 ? CommitNote.read(in) : null);
     }
 }

@@ -82,7 +82,8 @@ final class SharedPositionTest {
 
     private static SharedPosition commitIn(
             final long epoch, final long next, final SharedPosition former, final long site) {
-        return new SharedPosition(next, EPOCH, 0, Map.of(), false, new SharedPosition.Origin(epoch, next, false, true))
+        return new SharedPosition(
+                        next, EPOCH, 0, Map.of(), false, new SharedPosition.Origin(epoch, next, false, true), null)
                 .after(former, site);
     }
 

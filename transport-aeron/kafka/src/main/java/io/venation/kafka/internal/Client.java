@@ -1,14 +1,38 @@
 package io.venation.kafka.internal;
 
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.ALTER_CONFIGS;
+import static org.apache.kafka.common.acl.AclOperation.CREATE;
+import static org.apache.kafka.common.acl.AclOperation.DELETE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
+import static org.apache.kafka.common.acl.AclOperation.IDEMPOTENT_WRITE;
+import static org.apache.kafka.common.acl.AclOperation.READ;
+import static org.apache.kafka.common.acl.AclOperation.WRITE;
+
+import io.venation.link.internal.batch.RefusedBatch;
+import io.venation.link.internal.wire.LinkProtocol;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Knows who is at the other end of a connection, and what that user may do. Any thread. */
 final class Client {
     private final KafkaOptions.Users users;
     private volatile KafkaOptions.User login;
     private volatile boolean isGone;
+    private final SequencedMap<TopicPartition, RefusedBatch<Errors>> refused = new LinkedHashMap<>();
+
+    /** These two describe the members of groups. */
+    volatile String id = "";
+
+    volatile String host = "";
 
     /** Creates a client that must log in, unless there are no users. */
     Client(final KafkaOptions.Users users) {
@@ -59,8 +83,44 @@ final class Client {
         return may("write:", stream);
     }
 
+    boolean mayManage(final String stream) {
+        return may("manage:", stream);
+    }
+
     boolean maySee(final String stream) {
-        return mayRead(stream) || mayWrite(stream);
+        return mayRead(stream) || mayWrite(stream) || mayManage(stream);
+    }
+
+    /** Returns the operations that this client may apply to a topic, as the bits of Kafka's protocol. */
+    int operationsOn(final String topic) {
+        return bits(maySee(topic), DESCRIBE, DESCRIBE_CONFIGS)
+                | bits(mayRead(topic), READ)
+                | bits(mayWrite(topic), WRITE)
+                | bits(mayManage(topic), CREATE, DELETE, ALTER, ALTER_CONFIGS);
+    }
+
+    int operationsOnCluster() {
+        return bits(true, DESCRIBE, DESCRIBE_CONFIGS, IDEMPOTENT_WRITE) | bits(mayManage("*"), CREATE);
+    }
+
+    int operationsOnGroups() {
+        return bits(mayJoinGroups(), READ, DESCRIBE, DELETE);
+    }
+
+    private static int bits(final boolean isPermitted, final AclOperation... operations) {
+        return Stream.of(operations)
+                .mapToInt(operation -> isPermitted ? 1 << operation.code() : 0)
+                .sum();
+    }
+
+    /** Returns what the connection has last refused in a partition. Only its reading thread. */
+    RefusedBatch<Errors> refusedIn(final String topic, final int partition) {
+        final RefusedBatch<Errors> batch =
+                refused.computeIfAbsent(new TopicPartition(topic, partition), _ -> new RefusedBatch<>());
+        if (refused.size() > LinkProtocol.STREAM_LIMIT) {
+            refused.pollFirstEntry();
+        }
+        return batch;
     }
 
     boolean mayJoinGroups() {

@@ -89,6 +89,7 @@ final class Connection {
         this.events = events;
         tls = options.tls();
         client = new Client(options.users());
+        client.host = "/" + socket.getInetAddress().getHostAddress();
         login = new Login(client, this::report);
     }
 
@@ -196,6 +197,7 @@ final class Connection {
         final int permits = header.apiKey() == ApiKeys.PRODUCE ? 1 : OVERLAP_LIMIT;
         if (acquire(permits)) {
             isEstablished = !client.needsLogin();
+            client.id = header.clientId();
             final Reply reply = requests.accept(header, bytes, client, login, lease);
             replies.add(new Pending(header.toResponseHeader(), Requests.replyVersion(header), reply, permits));
             if (reply.isLast()) {

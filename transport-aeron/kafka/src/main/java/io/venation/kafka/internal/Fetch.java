@@ -101,13 +101,13 @@ final class Fetch {
                 final int limit,
                 final MemoryBudget.Lease memory,
                 final PartitionData answer) {
-            final Topic.Progress progress = topic.presentProgress();
+            final Topic.Progress progress = topic.progress();
             if (seen.put(topic, progress) != null) {
                 throw Errors.INVALID_REQUEST.exception();
             }
             progress.epochs().require(partition.currentLeaderEpoch());
             final long offset = partition.fetchOffset();
-            final long first = topic.readers.first();
+            final long first = topic.readers.first(progress);
             if (offset < first || (offset > progress.watermark() && offset > Offsets.endOfOriginal(topic, progress))) {
                 throw Errors.OFFSET_OUT_OF_RANGE.exception();
             }
@@ -123,13 +123,7 @@ final class Fetch {
 
         boolean isOutdated() {
             return hasMore
-                    || seen.entrySet().stream().anyMatch(entry -> {
-                        final Topic.Progress now = entry.getKey().progress();
-                        return now.watermark() != entry.getValue().watermark()
-                                || !now.state()
-                                        .epoch()
-                                        .equals(entry.getValue().state().epoch());
-                    });
+                    || seen.entrySet().stream().anyMatch(entry -> entry.getKey().hasPassed(entry.getValue()));
         }
     }
 }

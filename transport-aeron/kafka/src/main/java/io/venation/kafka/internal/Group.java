@@ -1,11 +1,19 @@
 package io.venation.kafka.internal;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
@@ -13,12 +21,22 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Takes the steps of Kafka's classic protocol for one group. It never waits. The caller has the lock of {@link Groups}. */
 final class Group {
+    /** From this version on, a leader can be told that the assignments stay. */
+    private static final short FIRST_SKIPPING_VERSION = 9;
+
     enum State {
         /** The members must join again. */
-        JOINING,
+        JOINING("PreparingRebalance"),
         /** The leader computes the assignments. */
-        SYNCING,
-        STABLE
+        SYNCING("CompletingRebalance"),
+        STABLE("Stable");
+
+        /** Its name in Kafka. */
+        private final String label;
+
+        State(final String label) {
+            this.label = label;
+        }
     }
 
     static final class Member {
@@ -47,8 +65,15 @@ final class Group {
     int generation;
     private long deadlineNs;
 
-    Group(final String owner) {
+    /** A new group waits so long after each new member, because more can follow. */
+    private final long delayNs;
+
+    /** The end of that wait. */
+    private long gatheredNs;
+
+    Group(final String owner, final long delayNs) {
         this.owner = owner;
+        this.delayNs = delayNs;
     }
 
     /** Returns a member, or throws the error for the client. */
@@ -72,7 +97,7 @@ final class Group {
     }
 
     /** Adds a member or takes its new request. Its answer is ready when all have joined. */
-    Member join(final JoinGroupRequestData request, final Client client, final long nowNs) {
+    Member join(final JoinGroupRequestData request, final short version, final Client client, final long nowNs) {
         final boolean isNew = request.memberId().isEmpty();
         final Member former = isNew
                 ? withInstance(request.groupInstanceId())
@@ -89,16 +114,65 @@ final class Group {
         member.request = request;
         member.client = client;
         member.heardNs = nowNs;
-        if (!isRepeated) {
+        if (isNew && former != null && state == State.STABLE && keepsProtocol(request, former)) {
+            replace(former, member, version);
+        } else if (!isRepeated) {
             if (isNew && former != null) {
                 members.remove(former.id);
             }
+            gatheredNs = isNew && generation == 0 ? nowNs + delayNs : gatheredNs;
             members.put(member.id, member);
             rebalance(nowNs);
             member.hasJoined = true;
             completeJoin(nowNs);
         }
         return member;
+    }
+
+    /** The assignment of a consumer is still valid if it reads the same topics. Its other metadata changes with each start. */
+    private static boolean keepsProtocol(final JoinGroupRequestData request, final Member former) {
+        final String protocol = former.joined.protocolName();
+        if (request.protocols().find(protocol) == null) {
+            return false;
+        }
+        try {
+            return !request.protocolType().equals(ConsumerProtocol.PROTOCOL_TYPE)
+                    || topics(request, protocol).equals(topics(former.request, protocol));
+        } catch (final RuntimeException _) { // the leader reports malformed metadata
+            return false;
+        }
+    }
+
+    private static Set<String> topics(final JoinGroupRequestData request, final String protocol) {
+        final ByteBuffer metadata =
+                ByteBuffer.wrap(request.protocols().find(protocol).metadata());
+        metadata.getShort(); // each version begins with the topics
+        final Set<String> topics = new HashSet<>();
+        for (int count = metadata.getInt(); count > 0; count--) {
+            final byte[] name = new byte[metadata.getShort()];
+            metadata.get(name);
+            topics.add(new String(name, StandardCharsets.UTF_8));
+        }
+        return topics;
+    }
+
+    /** Gives a static member that has restarted its former place. A leader must not assign again. */
+    private void replace(final Member former, final Member member, final short version) {
+        final List<Member> all = List.copyOf(members.values());
+        members.clear();
+        all.stream().map(each -> each.equals(former) ? member : each).forEach(each -> members.put(each.id, each));
+        member.assignment = former.assignment;
+        member.joined = former.joined.duplicate().setMemberId(member.id).setMembers(List.of());
+        if (member.equals(leader()) && version >= FIRST_SKIPPING_VERSION) {
+            member.joined
+                    .setLeader(member.id)
+                    .setSkipAssignment(true)
+                    .setMembers(subscriptions(member.joined.protocolName()));
+        } else {
+            member.joined
+                    .setLeader(member.equals(leader()) ? former.id : leader().id)
+                    .setSkipAssignment(false);
+        }
     }
 
     /** Returns the protocols of a request that all members have, apart from one. */
@@ -136,6 +210,7 @@ final class Group {
     private void completeJoin(final long nowNs) {
         if (state != State.JOINING
                 || members.isEmpty()
+                || (generation == 0 && nowNs - gatheredNs < 0 && nowNs - deadlineNs < 0)
                 || !members.values().stream().allMatch(member -> member.hasJoined)) {
             return;
         }
@@ -155,12 +230,40 @@ final class Group {
                     .setLeader(leader.id)
                     .setMemberId(member.id);
         }
-        leader.joined.setMembers(members.values().stream()
+        leader.joined.setMembers(subscriptions(protocol));
+    }
+
+    private List<JoinGroupResponseData.JoinGroupResponseMember> subscriptions(final String protocol) {
+        return members.values().stream()
                 .map(member -> new JoinGroupResponseData.JoinGroupResponseMember()
                         .setMemberId(member.id)
                         .setGroupInstanceId(member.request.groupInstanceId())
                         .setMetadata(member.request.protocols().find(protocol).metadata()))
-                .toList());
+                .toList();
+    }
+
+    DescribedGroup describe(final String name) {
+        final String protocol = state == State.STABLE ? leader().joined.protocolName() : "";
+        return new DescribedGroup()
+                .setGroupId(name)
+                .setGroupState(state.label)
+                .setProtocolType(leader().request.protocolType())
+                .setProtocolData(protocol)
+                .setMembers(members.values().stream()
+                        .map(member -> new DescribeGroupsResponseData.DescribedGroupMember()
+                                .setMemberId(member.id)
+                                .setGroupInstanceId(member.request.groupInstanceId())
+                                .setClientId(member.client.id)
+                                .setClientHost(member.client.host)
+                                .setMemberMetadata(
+                                        state == State.STABLE
+                                                ? member.request
+                                                        .protocols()
+                                                        .find(protocol)
+                                                        .metadata()
+                                                : new byte[0])
+                                .setMemberAssignment(state == State.STABLE ? member.assignment : new byte[0]))
+                        .toList());
     }
 
     /** Takes the assignments, if they come from the leader. */
@@ -187,6 +290,7 @@ final class Group {
 
     /** Removes the members that are silent, or that hold up a rebalance for too long. */
     boolean expire(final long nowNs) {
+        completeJoin(nowNs);
         final boolean isLate = state != State.STABLE && nowNs - deadlineNs >= 0;
         final Member leader = members.isEmpty() ? null : leader();
         return removeIf(

@@ -1,14 +1,16 @@
 package io.venation.kafka.internal;
 
-import io.venation.journal.internal.Consumers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.agrona.concurrent.NanoClock;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -32,25 +34,43 @@ final class Groups {
     private static final int PROTOCOL_LIMIT = 16;
 
     // Kafka's defaults
+    static final long DELAY_NS = TimeUnit.SECONDS.toNanos(3);
     private static final int SHORTEST_SESSION_MS = 6_000;
     private static final int LONGEST_SESSION_MS = 1_800_000;
 
     private static final long POLL_MS = 200;
 
     private final NanoClock clock;
+    private final long delayNs;
 
     /** Only groups with members. */
     private final Map<String, Group> groups = new HashMap<>();
 
-    Groups(final NanoClock clock) {
+    /** A new group waits for further members for a time. */
+    Groups(final NanoClock clock, final long delayNs) {
         this.clock = clock;
+        this.delayNs = delayNs;
     }
 
-    synchronized JoinGroupResponseData join(final JoinGroupRequestData request, final Client client) {
+    synchronized Set<String> names() {
+        return Set.copyOf(groups.keySet());
+    }
+
+    synchronized boolean hasMembers(final String name) {
+        return groups.containsKey(name);
+    }
+
+    /** Returns null without members. */
+    synchronized DescribedGroup describe(final String name) {
+        return groups.containsKey(name) ? groups.get(name).describe(name) : null;
+    }
+
+    synchronized JoinGroupResponseData join(
+            final JoinGroupRequestData request, final short version, final Client client) {
         try {
             checkJoin(request, client);
             final Group group = find(request.groupId(), client);
-            final Group.Member member = group.join(request, client, clock.nanoTime());
+            final Group.Member member = group.join(request, version, client, clock.nanoTime());
             groups.put(request.groupId(), group);
             notifyAll();
             await(group, member, client, () -> member.joined != null);
@@ -96,10 +116,10 @@ final class Groups {
 
     /** Returns a group, which is new and not registered if it has no members. Throws the error for the client. */
     private Group find(final String name, final Client client) {
-        if (!Consumers.isName(name)) {
+        if (!StoredGroups.isName(name)) {
             throw Errors.INVALID_GROUP_ID.exception();
         }
-        final Group group = groups.containsKey(name) ? groups.get(name) : new Group(client.name());
+        final Group group = groups.containsKey(name) ? groups.get(name) : new Group(client.name(), delayNs);
         if (!client.mayJoinGroups() || !group.owner.equals(client.name())) {
             throw Errors.GROUP_AUTHORIZATION_FAILED.exception();
         }

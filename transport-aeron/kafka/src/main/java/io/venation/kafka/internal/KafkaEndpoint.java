@@ -18,13 +18,14 @@ public final class KafkaEndpoint implements AutoCloseable {
     static final int CONNECTION_LIMIT = 4_096;
 
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long EXPIRY_INTERVAL_NS = TimeUnit.HOURS.toNanos(1);
     private static final long STACK_LENGTH = 512 << 10;
 
     private final KafkaOptions options;
     private final int connectionLimit;
     private final Events events;
     private final Topics topics;
-    private final Groups groups = new Groups(SystemNanoClock.INSTANCE);
+    private final Groups groups;
     private final Requests requests;
     private final MemoryBudget requestMemory = new MemoryBudget();
     private final MemoryBudget replyMemory = new MemoryBudget();
@@ -33,16 +34,20 @@ public final class KafkaEndpoint implements AutoCloseable {
     private final Thread acceptor = thread("accept", Loops.lasting(this::accept));
     private final Thread timer = thread("timer", Loops.lasting(this::watch));
 
+    /** Can wait for the disk. */
+    private final Thread keeper = thread("keep", Loops.lasting(this::keep));
+
     /** Starts to listen. */
     public KafkaEndpoint(final KafkaOptions options) throws IOException {
-        this(options, CONNECTION_LIMIT);
+        this(options, CONNECTION_LIMIT, Groups.DELAY_NS);
     }
 
-    KafkaEndpoint(final KafkaOptions options, final int connectionLimit) throws IOException {
+    KafkaEndpoint(final KafkaOptions options, final int connectionLimit, final long groupDelayNs) throws IOException {
         this.options = options;
         this.connectionLimit = connectionLimit;
         events = new Events(options.log());
-        topics = new Topics(options, events, this::closeConnections);
+        groups = new Groups(SystemNanoClock.INSTANCE, groupDelayNs);
+        topics = new Topics(options, events, () -> LockSupport.unpark(keeper));
         requests = new Requests(options, topics, groups, events);
         try {
             server.setReuseAddress(true);
@@ -54,6 +59,8 @@ public final class KafkaEndpoint implements AutoCloseable {
         topics.list();
         acceptor.start();
         timer.start();
+        keeper.start();
+        requests.catalog.start();
     }
 
     /** Returns a thread that is not started. No thread of this package is interrupted, because that would close the files it uses. */
@@ -126,6 +133,26 @@ public final class KafkaEndpoint implements AutoCloseable {
         }
     }
 
+    /** The members of the groups have an hour to return after a start. */
+    private void keep() {
+        long expiredNs = System.nanoTime();
+        while (!server.isClosed()) {
+            final long startNs = System.nanoTime();
+            if (topics.maintain()) {
+                closeConnections();
+            }
+            if (startNs - expiredNs >= EXPIRY_INTERVAL_NS) {
+                expiredNs = startNs;
+                expireGroups(System.currentTimeMillis());
+            }
+            LockSupport.parkNanos(TICK_NS);
+        }
+    }
+
+    void expireGroups(final long nowMs) {
+        requests.storedGroups.expire(nowMs);
+    }
+
     void checkTime(final long nowNs) {
         connections.forEach(connection -> connection.checkTime(nowNs));
     }
@@ -142,6 +169,9 @@ public final class KafkaEndpoint implements AutoCloseable {
         LockSupport.unpark(timer);
         join(acceptor);
         join(timer);
+        LockSupport.unpark(keeper);
+        join(keeper);
+        requests.catalog.close();
         closeConnections();
         connections.forEach(Connection::join);
         topics.close();

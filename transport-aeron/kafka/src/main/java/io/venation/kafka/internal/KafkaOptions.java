@@ -1,9 +1,11 @@
 package io.venation.kafka.internal;
 
+import io.venation.journal.Retention;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
 import io.venation.link.LinkSite;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
@@ -16,6 +18,7 @@ import javax.net.ssl.SSLContext;
  * @param tls         null for plain TCP.
  * @param users       null if clients need no login.
  * @param directories of the streams.
+ * @param layout      where clients can create topics.
  * @param writing     how producers write.
  * @param log         receives one line for each event, on any thread.
  */
@@ -25,8 +28,27 @@ public record KafkaOptions(
         SSLContext tls,
         Users users,
         LinkSite.Directories directories,
+        Layout layout,
         Writing writing,
         Consumer<String> log) {
+    /**
+     * Describes the sites.
+     *
+     * @param parent         whose subdirectories are streams; null if clients cannot create topics.
+     * @param hasOneLeader   whether one site leads all streams.
+     * @param createsMissing whether a request for a missing topic creates it.
+     * @param siteCount      with this one.
+     * @param safeCount      the fewest sites that have a record after {@code acks=all}.
+     * @param retention      of this site.
+     */
+    public record Layout(
+            Path parent,
+            boolean hasOneLeader,
+            boolean createsMissing,
+            int siteCount,
+            int safeCount,
+            Retention retention) {}
+
     /**
      * Contains the settings of the writers.
      *
@@ -43,7 +65,7 @@ public record KafkaOptions(
         User find(String name);
     }
 
-    /** A login. Each permission is {@code read:} or {@code write:}, and the name of a stream or {@code *}. */
+    /** A login. Each permission is {@code read:}, {@code write:} or {@code manage:}, and the name of a topic or {@code *}. */
     public record User(String name, String password, Set<String> permissions) {
         @Override
         public String toString() {

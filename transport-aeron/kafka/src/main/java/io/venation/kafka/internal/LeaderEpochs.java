@@ -1,27 +1,45 @@
 package io.venation.kafka.internal;
 
+import io.venation.journal.internal.Conflict;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
+import java.util.List;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Shows the epochs of a stream as Kafka's leader epochs, so that a client notices a rewind. */
-record LeaderEpochs(Lineage lineage) {
+/**
+ * Shows the epochs of a stream as Kafka's leader epochs, so that a client notices a rewind. Two sites that have both taken over can use the
+ * same numbers. So each conflict raises all leader epochs, and a client that still has an earlier one returns to its fork.
+ */
+record LeaderEpochs(Lineage lineage, List<Conflict> conflicts) {
     static final int NONE = RecordBatch.NO_PARTITION_LEADER_EPOCH;
+
+    /** What a conflict adds. */
+    private static final int STEP = 1 << 22;
 
     int current() {
         return number(lineage.last());
     }
 
-    private static int number(final Epoch epoch) {
-        return (int) Math.min(Integer.MAX_VALUE, epoch.number());
+    private int number(final Epoch epoch) {
+        return shift() + (int) Math.min(STEP - 1, epoch.number());
     }
 
-    /** Returns the first offset that a later epoch has written, or {@link Long#MAX_VALUE}. */
+    private int shift() {
+        return Math.min(conflicts.size(), Integer.MAX_VALUE / STEP) * STEP;
+    }
+
+    /** Returns the first offset that can differ from what a client has read in a leader epoch, or {@link Long#MAX_VALUE}. */
     long endOf(final int epoch) {
-        return lineage.epochs().stream()
-                .filter(later -> number(later) > epoch)
-                .mapToLong(Epoch::firstNumber)
+        return LongStream.concat(
+                        lineage.epochs().stream()
+                                .filter(later -> later.number() > epoch % STEP)
+                                .mapToLong(Epoch::firstNumber),
+                        conflicts.stream()
+                                .skip(Math.max(0, epoch / STEP))
+                                .filter(conflict -> conflict.epochNumber() == epoch % STEP)
+                                .mapToLong(Conflict::firstNumber))
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
@@ -30,9 +48,9 @@ record LeaderEpochs(Lineage lineage) {
     int of(final long offset) {
         return lineage.epochs().stream()
                 .filter(epoch -> epoch.firstNumber() <= offset)
-                .mapToInt(LeaderEpochs::number)
+                .mapToInt(this::number)
                 .max()
-                .orElse(Math.max(0, number(lineage.epochs().getFirst()) - 1));
+                .orElse(Math.max(shift(), number(lineage.epochs().getFirst()) - 1));
     }
 
     /** Throws if a client names another epoch than the current one. */

@@ -42,7 +42,7 @@ final class Offsets {
 
     ListOffsetsResponseData list(final ListOffsetsRequestData request, final short version, final Client client) {
         final ListOffsetsResponseData response = new ListOffsetsResponseData();
-        final Set<String> names = new HashSet<>();
+        final Set<Topic> named = new HashSet<>();
         for (final ListOffsetsRequestData.ListOffsetsTopic wanted : request.topics()) {
             final List<ListOffsetsPartitionResponse> answers = new ArrayList<>();
             response.topics()
@@ -56,7 +56,7 @@ final class Offsets {
                 try {
                     final Topic topic =
                             topics.find(wanted.name(), partition.partitionIndex(), client.maySee(wanted.name()));
-                    if (!names.add(wanted.name())) {
+                    if (!named.add(topic)) {
                         throw Errors.INVALID_REQUEST.exception();
                     }
                     find(topic, partition, answer);
@@ -73,17 +73,18 @@ final class Offsets {
             final Topic topic,
             final ListOffsetsRequestData.ListOffsetsPartition wanted,
             final ListOffsetsPartitionResponse answer) {
-        topic.progress();
-        final Topic.Progress progress = topic.refreshNow();
+        final Topic.Progress progress = topic.progress();
         progress.epochs().require(wanted.currentLeaderEpoch());
         if (wanted.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP) {
-            answer.setOffset(Math.max(topic.readers.first(), progress.watermark()));
+            answer.setOffset(Math.max(topic.readers.first(progress), progress.watermark()));
         } else if (wanted.timestamp() == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
-            answer.setOffset(topic.readers.first());
-        } else if (wanted.timestamp() < 0) {
+            answer.setOffset(topic.readers.first(progress));
+        } else if (wanted.timestamp() < ListOffsetsRequest.MAX_TIMESTAMP) {
             throw Errors.UNSUPPORTED_VERSION.exception();
         } else {
-            final TimeSearch.Result found = topic.readers.find(wanted.timestamp(), progress);
+            final TimeSearch.Result found = wanted.timestamp() == ListOffsetsRequest.MAX_TIMESTAMP
+                    ? topic.readers.findLatest(progress)
+                    : topic.readers.find(wanted.timestamp(), progress);
             if (found == null) {
                 return;
             }
@@ -112,7 +113,7 @@ final class Offsets {
         final EpochEndOffset answer = new EpochEndOffset().setPartition(wanted.partition());
         try {
             final Topic topic = topics.find(name, wanted.partition(), client.maySee(name));
-            final Topic.Progress progress = topic.presentProgress();
+            final Topic.Progress progress = topic.progress();
             final LeaderEpochs epochs = progress.epochs();
             epochs.require(wanted.currentLeaderEpoch());
             if (wanted.leaderEpoch() >= 0 && wanted.leaderEpoch() <= epochs.current()) {

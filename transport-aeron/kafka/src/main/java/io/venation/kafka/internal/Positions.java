@@ -1,14 +1,17 @@
 package io.venation.kafka.internal;
 
-import io.venation.journal.internal.Consumers;
-import io.venation.journal.internal.Lineage;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.venation.journal.internal.CommitNote;
 import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SharedPosition;
+import io.venation.link.internal.write.SharedCommit;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -16,97 +19,114 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
-import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartition;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.OffsetFetchRequest;
 
-/** Stores the offsets of a group as the link's shared consumer of the same name. Any thread. */
+/** Stores the offsets of a group as shared consumers of the link. Any thread. */
 final class Positions {
+    private static final short FIRST_BATCHED_VERSION = 8;
+
     private final Topics topics;
     private final Groups groups;
+    private final StoredGroups stored;
+    private final Commits commits;
     private final Events events;
 
-    Positions(final Topics topics, final Groups groups, final Events events) {
+    private record Open(String name, SharedCommit commit, OffsetCommitResponsePartition answer) {}
+
+    Positions(
+            final Topics topics,
+            final Groups groups,
+            final StoredGroups stored,
+            final Commits commits,
+            final Events events) {
         this.topics = topics;
         this.groups = groups;
+        this.stored = stored;
+        this.commits = commits;
         this.events = events;
     }
 
+    /** Stores all offsets first, so that they wait for the other sites together. */
     OffsetCommitResponseData commit(final OffsetCommitRequestData request, final Client client) {
         final Errors refusal = groups.checkCommit(request, client);
         final OffsetCommitResponseData response = new OffsetCommitResponseData();
+        final List<Open> open = new ArrayList<>();
         for (final OffsetCommitRequestData.OffsetCommitRequestTopic topic : request.topics()) {
+            final List<OffsetCommitResponsePartition> answers = new ArrayList<>();
             response.topics()
                     .add(new OffsetCommitResponseData.OffsetCommitResponseTopic()
                             .setName(topic.name())
-                            .setPartitions(topic.partitions().stream()
-                                    .map(partition -> new OffsetCommitResponseData.OffsetCommitResponsePartition()
-                                            .setPartitionIndex(partition.partitionIndex())
-                                            .setErrorCode((refusal == Errors.NONE
-                                                            ? commit(request.groupId(), topic.name(), partition, client)
-                                                            : refusal)
-                                                    .code()))
-                                    .toList()));
+                            .setPartitions(answers));
+            for (final OffsetCommitRequestPartition partition : topic.partitions()) {
+                answers.add(new OffsetCommitResponsePartition().setPartitionIndex(partition.partitionIndex()));
+                try {
+                    refusal.maybeThrow();
+                    final Topic found =
+                            topics.find(topic.name(), partition.partitionIndex(), client.mayRead(topic.name()));
+                    open.add(new Open(found.name, begin(request.groupId(), found, partition), answers.getLast()));
+                } catch (final ApiException | IOException e) {
+                    answers.getLast().setErrorCode(error(topic.name(), e).code());
+                }
+            }
         }
+        final long deadlineNs = System.nanoTime() + Commits.TIMEOUT_NS;
+        open.forEach(
+                each -> each.answer.setErrorCode(await(each, deadlineNs, client).code()));
         return response;
     }
 
-    private Errors commit(
-            final String group,
-            final String name,
-            final OffsetCommitRequestData.OffsetCommitRequestPartition offered,
-            final Client client) {
-        try {
-            final Topic topic = topics.find(name, offered.partitionIndex(), client.mayRead(name));
-            if (offered.committedMetadata() != null
-                    && !offered.committedMetadata().isEmpty()) {
-                return Errors.OFFSET_METADATA_TOO_LARGE;
-            }
-            if (offered.committedOffset() < 0) {
-                return Errors.OFFSET_OUT_OF_RANGE;
-            }
-            final long generation = topic.control.generation();
-            final Lineage lineage = topic.control.state().lineage;
-            final LeaderEpochs epochs = new LeaderEpochs(lineage);
-            if (offered.committedLeaderEpoch() > epochs.current()) {
-                return Errors
-                        .COORDINATOR_LOAD_IN_PROGRESS; // this site would take the offset for one of its older epoch
-            }
-            final long next = offered.committedLeaderEpoch() == LeaderEpochs.NONE
-                    ? offered.committedOffset()
-                    : Math.min(offered.committedOffset(), epochs.endOf(offered.committedLeaderEpoch()));
-            file(topic, group)
-                    .update(
-                            SharedPosition.of(next, lineage.last().id(), generation),
-                            true,
-                            UUID::randomUUID,
-                            (stored, position, siteId) ->
-                                    stored != null && !stored.isRemoved() && stored.next() == position.next()
-                                            ? stored
-                                            : position.after(stored, siteId));
-            return Errors.NONE;
-        } catch (final ApiException | IOException e) {
-            return error(name, e);
+    private SharedCommit begin(final String group, final Topic topic, final OffsetCommitRequestPartition offered)
+            throws IOException {
+        final String text = Objects.requireNonNullElse(offered.committedMetadata(), "");
+        if (text.getBytes(UTF_8).length > CommitNote.TEXT_LIMIT) {
+            throw Errors.OFFSET_METADATA_TOO_LARGE.exception();
         }
+        if (offered.committedOffset() < 0) {
+            throw Errors.OFFSET_OUT_OF_RANGE.exception();
+        }
+        final Topic.Progress progress = topic.progress();
+        if (offered.committedLeaderEpoch() > progress.epochs().current()) {
+            throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception(); // this site would take it for one of its older epoch
+        }
+        final long next = offered.committedLeaderEpoch() < 0
+                ? offered.committedOffset()
+                : Math.min(offered.committedOffset(), progress.epochs().endOf(offered.committedLeaderEpoch()));
+        final SharedFile file = stored.file(topic, group);
+        if (!file.exists()) {
+            stored.makeRoom(topic);
+        }
+        final long nowMs = System.currentTimeMillis();
+        return commits.begin(
+                topic,
+                file,
+                _ -> SharedPosition.of(next, progress.state().epoch().id(), progress.generation())
+                        .with(new CommitNote(group, text, nowMs, nowMs, false)));
     }
 
-    private SharedFile file(final Topic topic, final String group) {
-        if (!Consumers.isName(group)) {
-            throw Errors.INVALID_GROUP_ID.exception();
-        }
-        if (Consumers.isLocal(topic.directory, group)) {
+    private Errors await(final Open open, final long deadlineNs, final Client client) {
+        try {
+            if (Commits.await(open.commit, deadlineNs, client)) {
+                return Errors.NONE;
+            }
             events.report(
-                    topic.name + ": consumer " + group + " is local. To use it as a group: venation link consumer "
-                            + topic.directory + " " + group + " --shared");
-            throw Errors.INVALID_GROUP_ID.exception();
+                    open.name + ": a first or lower offset of a group waits for the other sites, as acks=all does");
+            return Errors.COORDINATOR_NOT_AVAILABLE;
+        } catch (final IOException e) {
+            return error(open.name, e);
         }
-        return new SharedFile(topic.directory, topic.control, group);
     }
 
     /** Clients repeat a request if the coordinator is not available. An error that needs the operator reaches the application. */
-    private Errors error(final String name, final Exception cause) {
+    Errors error(final String name, final Exception cause) {
         if (cause instanceof IOException) {
             events.report(name + ": " + cause.getMessage());
             return cause instanceof StoreException ? Errors.UNKNOWN_SERVER_ERROR : Errors.COORDINATOR_NOT_AVAILABLE;
@@ -116,36 +136,63 @@ final class Positions {
                 : Errors.forException(cause);
     }
 
-    OffsetFetchResponseData fetch(final OffsetFetchRequestData request, final Client client) {
-        final OffsetFetchResponseData response = new OffsetFetchResponseData();
+    OffsetFetchResponseData fetch(final OffsetFetchRequest request, final Client client) {
+        final List<OffsetFetchResponseGroup> answers =
+                request.groups().stream().map(group -> fetch(group, client)).toList();
+        if (request.version() >= FIRST_BATCHED_VERSION) {
+            return new OffsetFetchResponseData().setGroups(answers);
+        }
+        final OffsetFetchResponseData response =
+                new OffsetFetchResponseData().setErrorCode(answers.getFirst().errorCode());
+        for (final OffsetFetchResponseTopics topic : answers.getFirst().topics()) {
+            response.topics()
+                    .add(new OffsetFetchResponseData.OffsetFetchResponseTopic()
+                            .setName(topic.name())
+                            .setPartitions(topic.partitions().stream()
+                                    .map(partition -> new OffsetFetchResponseData.OffsetFetchResponsePartition()
+                                            .setPartitionIndex(partition.partitionIndex())
+                                            .setCommittedOffset(partition.committedOffset())
+                                            .setCommittedLeaderEpoch(partition.committedLeaderEpoch())
+                                            .setMetadata(partition.metadata())
+                                            .setErrorCode(partition.errorCode()))
+                                    .toList()));
+        }
+        return response;
+    }
+
+    private OffsetFetchResponseGroup fetch(
+            final OffsetFetchRequestData.OffsetFetchRequestGroup request, final Client client) {
+        final OffsetFetchResponseGroup response = new OffsetFetchResponseGroup().setGroupId(request.groupId());
         if (request.topics() == null) {
-            topics.names().forEach(name -> add(response, request.groupId(), name, List.of(0), client));
-            response.topics().removeIf(topic -> topic.partitions().getFirst().committedOffset() < 0);
+            for (final String name : topics.names()) {
+                add(
+                        response,
+                        name,
+                        IntStream.range(0, topics.partitionCount(name)).boxed().toList(),
+                        client);
+                response.topics().getLast().partitions().removeIf(partition -> partition.committedOffset() < 0);
+            }
+            response.topics().removeIf(topic -> topic.partitions().isEmpty());
         } else {
-            request.topics()
-                    .forEach(topic -> add(response, request.groupId(), topic.name(), topic.partitionIndexes(), client));
+            request.topics().forEach(topic -> add(response, topic.name(), topic.partitionIndexes(), client));
         }
         return response;
     }
 
     private void add(
-            final OffsetFetchResponseData response,
-            final String group,
+            final OffsetFetchResponseGroup response,
             final String name,
             final List<Integer> partitions,
             final Client client) {
-        final List<OffsetFetchResponsePartition> answers = new ArrayList<>();
-        response.topics()
-                .add(new OffsetFetchResponseData.OffsetFetchResponseTopic()
-                        .setName(name)
-                        .setPartitions(answers));
+        final List<OffsetFetchResponsePartitions> answers = new ArrayList<>();
+        response.topics().add(new OffsetFetchResponseTopics().setName(name).setPartitions(answers));
         for (final int partition : partitions) {
-            final OffsetFetchResponsePartition answer = new OffsetFetchResponsePartition()
+            final OffsetFetchResponsePartitions answer = new OffsetFetchResponsePartitions()
                     .setPartitionIndex(partition)
                     .setCommittedOffset(-1);
             answers.add(answer);
             try {
-                read(topics.find(name, partition, client.mayRead(name)), group, answer);
+                read(topics.find(name, partition, client.mayRead(name)), response.groupId(), answer);
             } catch (final UnknownTopicOrPartitionException | InvalidTopicException _) {
                 answer.setErrorCode(Errors.NONE.code()); // it has no offset
             } catch (final TopicAuthorizationException _) {
@@ -158,18 +205,22 @@ final class Positions {
     }
 
     /** A damaged position is an error, because a client without a position can start at the end. */
-    private void read(final Topic topic, final String group, final OffsetFetchResponsePartition answer)
+    private void read(final Topic topic, final String group, final OffsetFetchResponsePartitions answer)
             throws IOException {
-        final int epoch = topic.epochs().current();
-        final SharedFile file = file(topic, group);
-        final SharedPosition position = file.read();
-        if (position == null && file.exists()) {
+        final int epoch = topic.progress().epochs().current();
+        final SharedFile file = stored.file(topic, group);
+        final boolean exists = file.exists(); // first, because a commit can be creating it
+        final SharedPosition position = exists ? file.read() : null;
+        if (position == null && exists) {
             throw new IOException("group " + group
                     + " has a damaged position. The next connection to another site restores it."
-                    + " Or set a new one: venation link consumer " + topic.directory + " " + group + " --to NUMBER");
+                    + " Or set a new one: venation link consumer " + topic.directory + " "
+                    + StoredGroups.consumerName(group) + " --to NUMBER");
         }
         if (position != null && !position.isRemoved()) {
-            answer.setCommittedOffset(position.next()).setCommittedLeaderEpoch(epoch);
+            answer.setCommittedOffset(position.next())
+                    .setCommittedLeaderEpoch(epoch)
+                    .setMetadata(position.note() == null ? "" : position.note().text());
         }
     }
 }

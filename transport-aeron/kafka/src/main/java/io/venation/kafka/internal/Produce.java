@@ -1,5 +1,8 @@
 package io.venation.kafka.internal;
 
+import io.venation.journal.internal.StreamSettings;
+import io.venation.link.internal.batch.ProducerBatch;
+import io.venation.link.internal.batch.RefusedBatch;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,12 +10,14 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** Appends the batches of a request at once, and answers when they are acknowledged. Any thread. */
@@ -20,6 +25,7 @@ final class Produce {
     /** Clients give up at once after this error. After others, they try again until their timeout. */
     static final Errors NO_TRANSACTIONS = Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
 
+    private static final Errors OUT_OF_ORDER = Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
     private static final short ALL = -1;
     private static final int TIMEOUT_LIMIT_MS = 300_000;
 
@@ -63,17 +69,30 @@ final class Produce {
             for (final ProduceRequestData.PartitionProduceData partition : data.partitionData()) {
                 final PartitionProduceResponse answer = new PartitionProduceResponse().setIndex(partition.index());
                 answers.add(answer);
+                final ProducerBatch producer = RecordDecoder.producerOf(partition.records());
+                final RefusedBatch<Errors> refused =
+                        producer == null ? null : client.refusedIn(data.name(), partition.index());
                 try (MemoryBudget.Lease part = memory.part()) { // the writer copies the batch
                     requireOptions(request);
                     final Topic topic = topics.find(data.name(), partition.index(), client.mayWrite(data.name()));
                     answer.setLogStartOffset(topic.readers.lastKnownFirst());
                     final TopicWriter writer = topic.writers.require(acks == ALL);
                     final RecordDecoder.Batch batch = RecordDecoder.decode(partition.records(), version, part);
-                    answer.setBaseOffset(writer.append(batch, deadlineNs, client));
+                    requireLength(topic, partition.records());
+                    answer.setBaseOffset(writer.append(
+                            batch, refused != null && refused.before(producer) != null, deadlineNs, client));
+                    if (refused != null) {
+                        refused.answer(producer, null, OUT_OF_ORDER);
+                    }
                     appended.add(new Appended(
                             topic, writer, answer.baseOffset() + batch.entries().count(), answer));
                 } catch (final ApiException e) {
-                    refuse(answer, Errors.forException(e)).setErrorMessage(e.getMessage());
+                    final Errors error = Errors.forException(e);
+                    final Errors told = refused == null ? error : refused.answer(producer, error, OUT_OF_ORDER);
+                    // After a final error, a client expects that the next batch is out of order.
+                    final boolean repeats = told != error && told.exception() instanceof RetriableException;
+                    refuse(answer, repeats ? told : error)
+                            .setErrorMessage(repeats ? "an earlier batch must be repeated first" : e.getMessage());
                     // A proxy sends the next connection to the original. With acks=0, only the end of this one shows an
                     // error.
                     isLast |= acks == 0 || e instanceof NotLeaderOrFollowerException;
@@ -85,6 +104,13 @@ final class Produce {
         }
         final Reply reply = _ -> acks == 0 ? null : await(response, appended, acks == ALL, deadlineNs, client);
         return isLast ? Reply.last(reply) : reply;
+    }
+
+    private static void requireLength(final Topic topic, final BaseRecords records) {
+        final StreamSettings settings = topic.progress().settings();
+        if (settings != null && records.sizeInBytes() > TopicConfig.batchLimit(settings)) {
+            throw Errors.MESSAGE_TOO_LARGE.exception("the batch is longer than max.message.bytes of the topic");
+        }
     }
 
     private static void requireOptions(final ProduceRequestData request) {

@@ -63,15 +63,25 @@ final class RecordDecoder {
             }
             require(!body.hasRemaining(), "bytes follow the last record");
             requireLength(decoder.entries.length());
-            return new Batch(
-                    batch.hasProducerId()
-                            ? new ProducerBatch(batch.producerId(), batch.producerEpoch(), batch.baseSequence(), count)
-                            : null,
-                    decoder.entries);
+            return new Batch(producerOf(records), decoder.entries);
         } catch (final ApiException e) {
             throw e;
         } catch (final IOException | RuntimeException e) {
             throw new InvalidRecordException("the batch is malformed", e);
+        }
+    }
+
+    /** Reads the unchecked header of a batch. Returns null unless it is that of an idempotent producer. */
+    static ProducerBatch producerOf(final BaseRecords records) {
+        try {
+            return records instanceof final MemoryRecords present
+                            && present.firstBatch() instanceof final DefaultRecordBatch batch
+                            && batch.hasProducerId()
+                    ? new ProducerBatch(
+                            batch.producerId(), batch.producerEpoch(), batch.baseSequence(), batch.countOrNull())
+                    : null;
+        } catch (final RuntimeException _) { // decode reports it
+            return null;
         }
     }
 

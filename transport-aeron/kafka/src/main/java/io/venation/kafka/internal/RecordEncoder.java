@@ -13,6 +13,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.ByteUtils;
+import org.apache.kafka.server.authorizer.Action;
 
 /** Collects consecutive messages in one batch of Kafka's format 2, without compression, in the memory of a lease. One thread. */
 final class RecordEncoder implements ControlledMessageHandler {

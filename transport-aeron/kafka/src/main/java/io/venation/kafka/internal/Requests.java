@@ -5,16 +5,28 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -27,6 +39,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /** Decodes a request, and passes it to the class that answers it. Any thread. */
@@ -36,19 +49,31 @@ final class Requests {
             Map.entry(ApiKeys.API_VERSIONS, 4),
             Map.entry(ApiKeys.SASL_HANDSHAKE, 1),
             Map.entry(ApiKeys.SASL_AUTHENTICATE, 2),
-            Map.entry(ApiKeys.METADATA, 12),
-            Map.entry(ApiKeys.INIT_PRODUCER_ID, 4),
-            Map.entry(ApiKeys.PRODUCE, 9),
+            Map.entry(ApiKeys.METADATA, 13),
+            Map.entry(ApiKeys.DESCRIBE_CLUSTER, 0),
+            Map.entry(ApiKeys.INIT_PRODUCER_ID, 5),
+            Map.entry(ApiKeys.PRODUCE, 12),
             Map.entry(ApiKeys.FETCH, 12),
-            Map.entry(ApiKeys.LIST_OFFSETS, 6),
+            Map.entry(ApiKeys.LIST_OFFSETS, 7),
             Map.entry(ApiKeys.OFFSET_FOR_LEADER_EPOCH, 4),
-            Map.entry(ApiKeys.FIND_COORDINATOR, 3),
-            Map.entry(ApiKeys.JOIN_GROUP, 7),
+            Map.entry(ApiKeys.FIND_COORDINATOR, 6),
+            Map.entry(ApiKeys.JOIN_GROUP, 9),
             Map.entry(ApiKeys.SYNC_GROUP, 5),
             Map.entry(ApiKeys.HEARTBEAT, 4),
-            Map.entry(ApiKeys.LEAVE_GROUP, 4),
-            Map.entry(ApiKeys.OFFSET_COMMIT, 8),
-            Map.entry(ApiKeys.OFFSET_FETCH, 7)));
+            Map.entry(ApiKeys.LEAVE_GROUP, 5),
+            Map.entry(ApiKeys.OFFSET_COMMIT, 9),
+            Map.entry(ApiKeys.OFFSET_FETCH, 9),
+            Map.entry(ApiKeys.LIST_GROUPS, 5),
+            Map.entry(ApiKeys.DESCRIBE_GROUPS, 6),
+            Map.entry(ApiKeys.DELETE_GROUPS, 2),
+            Map.entry(ApiKeys.OFFSET_DELETE, 0),
+            Map.entry(ApiKeys.CREATE_TOPICS, 7),
+            Map.entry(ApiKeys.DELETE_TOPICS, 6),
+            Map.entry(ApiKeys.CREATE_PARTITIONS, 3),
+            Map.entry(ApiKeys.DELETE_RECORDS, 2),
+            Map.entry(ApiKeys.DESCRIBE_CONFIGS, 4),
+            Map.entry(ApiKeys.ALTER_CONFIGS, 2),
+            Map.entry(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1)));
 
     private static final Set<ApiKeys> BEFORE_LOGIN =
             Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
@@ -59,14 +84,25 @@ final class Requests {
     private final Fetch fetch;
     private final Offsets offsets;
     private final Positions positions;
+    private final GroupAdmin groupAdmin;
+    private final TopicAdmin topicAdmin;
+    private final Configs configs;
+    final StoredGroups storedGroups;
+    final TopicCatalog catalog;
 
     Requests(final KafkaOptions options, final Topics topics, final Groups groups, final Events events) {
         this.groups = groups;
-        metadata = new Metadata(topics, options.advertised());
+        final Commits commits = new Commits(options.writing().acknowledgement());
+        catalog = new TopicCatalog(options, topics, commits, events);
+        storedGroups = new StoredGroups(topics, groups, events);
+        metadata = new Metadata(topics, catalog, options.advertised());
         produce = new Produce(topics, events);
         fetch = new Fetch(topics);
         offsets = new Offsets(topics);
-        positions = new Positions(topics, groups, events);
+        positions = new Positions(topics, groups, storedGroups, commits, events);
+        groupAdmin = new GroupAdmin(topics, groups, storedGroups, positions);
+        topicAdmin = new TopicAdmin(options.layout(), topics, catalog, commits);
+        configs = new Configs(options.layout(), topics, catalog, commits);
     }
 
     private static boolean isSupported(final RequestHeader header) {
@@ -104,16 +140,28 @@ final class Requests {
             case ProduceRequestData data -> produce.append(data, version, client, memory);
             case InitProducerIdRequestData data -> _ -> produce.newProducer(data);
             case MetadataRequestData _ -> _ -> metadata.describe((MetadataRequest) request, client);
-            case FindCoordinatorRequestData data -> _ -> metadata.findCoordinator(data);
+            case FindCoordinatorRequestData data -> _ -> metadata.findCoordinator(data, version);
             case FetchRequestData data -> lease -> fetch.read(data, client, lease);
             case ListOffsetsRequestData data -> _ -> offsets.list(data, version, client);
             case OffsetForLeaderEpochRequestData data -> _ -> offsets.endOfEpochs(data, client);
-            case JoinGroupRequestData data -> _ -> groups.join(data, client);
+            case JoinGroupRequestData data -> _ -> groups.join(data, version, client);
             case SyncGroupRequestData data -> _ -> groups.sync(data, client);
             case HeartbeatRequestData data -> _ -> groups.heartbeat(data, client);
             case LeaveGroupRequestData data -> _ -> groups.leave(data, version, client);
             case OffsetCommitRequestData data -> _ -> positions.commit(data, client);
-            case OffsetFetchRequestData data -> _ -> positions.fetch(data, client);
+            case OffsetFetchRequestData _ -> _ -> positions.fetch((OffsetFetchRequest) request, client);
+            case DescribeClusterRequestData data -> _ -> metadata.describeCluster(data, client);
+            case ListGroupsRequestData data -> _ -> groupAdmin.list(data, client);
+            case DescribeGroupsRequestData data -> _ -> groupAdmin.describe(data, version, client);
+            case DeleteGroupsRequestData data -> _ -> groupAdmin.delete(data, client);
+            case OffsetDeleteRequestData data -> _ -> groupAdmin.deleteOffsets(data, client);
+            case CreateTopicsRequestData data -> _ -> topicAdmin.create(data, client);
+            case DeleteTopicsRequestData data -> _ -> topicAdmin.delete(data, client);
+            case CreatePartitionsRequestData data -> _ -> topicAdmin.addPartitions(data, client);
+            case DeleteRecordsRequestData data -> _ -> topicAdmin.deleteRecords(data, client);
+            case DescribeConfigsRequestData data -> _ -> configs.describe(data, client);
+            case AlterConfigsRequestData data -> _ -> configs.replace(data, client);
+            case IncrementalAlterConfigsRequestData data -> _ -> configs.alter(data, client);
             default -> throw new IllegalStateException("request=" + header.apiKey() + ": has no handler");
         };
     }

@@ -1,12 +1,13 @@
 package io.venation.kafka.internal;
 
 import io.venation.hashing.Kernels;
-import io.venation.internal.Loops;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalWatch;
+import io.venation.journal.internal.Conflict;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamSettings;
 import io.venation.journal.internal.Watermark;
+import io.venation.journal.internal.control.ControlSignal;
 import io.venation.link.internal.read.MessageSearch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,28 +21,29 @@ import org.agrona.CloseHelper;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** One stream. From the first record or wait on, a thread follows its high watermark and its role. Any thread. */
+/** One stream, which is a partition of a topic. It has no thread: whoever needs its high watermark reads it. Any thread. */
 final class Topic implements AutoCloseable {
-    private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
-
-    /** The wait for other sites can miss a change. */
-    private static final long REPLICATION_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /**
      * Describes the stream at one moment.
      *
+     * @param changes   of its shared positions, which contain the settings and the conflicts.
      * @param sequence  of the first frame above the high watermark.
      * @param watermark the number of the first message that consumers do not get.
+     * @param settings  null while they are damaged.
      */
-    record Progress(SiteState state, long generation, long sequence, long watermark) {
+    record Progress(
+            SiteState state,
+            long generation,
+            long changes,
+            long sequence,
+            long watermark,
+            LeaderEpochs epochs,
+            StreamSettings settings) {
         /** Returns whether this site is the original, even if it has stopped its writer for a switchover. */
         boolean leads() {
             return state.role().leads();
-        }
-
-        LeaderEpochs epochs() {
-            return new LeaderEpochs(state.lineage);
         }
     }
 
@@ -51,40 +53,63 @@ final class Topic implements AutoCloseable {
     final Events events;
     final TopicReaders readers;
     final TopicWriters writers;
-
-    private final Runnable onDemotion;
-    private final JournalWatch watch;
-    private final Thread watcher = KafkaEndpoint.thread("watch", Loops.lasting(this::watch));
+    private final Runnable onState;
+    private final ControlSignal.Listener listener = this::onSignal;
     private final Map<Thread, BooleanSupplier> waiting = new ConcurrentHashMap<>();
     private volatile Progress progress;
     private volatile boolean isLost;
     private long checkedNs = System.nanoTime();
 
+    /** Null while the stream is idle. */
+    private MessageSearch search;
+
+    private long searchNs;
+
+    /** Of the last {@link #maintain}. */
+    private boolean hasLed;
+
+    /** The action must lead to {@link #maintain} in another thread. */
     Topic(
             final String name,
             final Path directory,
-            final KafkaOptions.Writing writing,
+            final TopicWriters.Pool pool,
             final Events events,
-            final Runnable onDemotion)
+            final Runnable onState)
             throws IOException {
         this.name = name;
         this.directory = directory;
         this.events = events;
-        this.onDemotion = onDemotion;
+        this.onState = onState;
         control = JournalControl.open(directory);
-        watch = new JournalWatch(List.of(control));
         readers = new TopicReaders(this);
-        writers = new TopicWriters(this, writing);
+        writers = new TopicWriters(this, pool);
+        hasLed = control.state().role().leads();
         control.set(Gauge.WANTS_WATERMARK, 1);
+        control.signal().add(listener);
     }
 
-    LeaderEpochs epochs() {
-        return new LeaderEpochs(control.state().lineage);
+    /** The own writer wakes the threads itself. A site confirms its position every second, also without new frames. */
+    private void onSignal(final ControlSignal.Change change) {
+        final Progress seen = progress;
+        if (change == ControlSignal.Change.STATE) {
+            onState.run();
+        } else if (change == ControlSignal.Change.DURABLE ? writers.isOpen() : seen != null && isComplete(seen)) {
+            return;
+        }
+        waiting.keySet().forEach(LockSupport::unpark);
+    }
+
+    private boolean isComplete(final Progress seen) {
+        try {
+            return seen.sequence >= control.durable();
+        } catch (final IllegalStateException _) { // another thread has closed this object
+            return true;
+        }
     }
 
     /** Returns false if the control file was deleted or replaced. One thread at a time. */
     boolean isInPlace() {
-        if (System.nanoTime() - checkedNs >= CHECK_NS) {
+        if (!isLost && System.nanoTime() - checkedNs >= CHECK_NS) {
             checkedNs = System.nanoTime();
             try {
                 control.requireInPlace();
@@ -95,35 +120,65 @@ final class Topic implements AutoCloseable {
         return !isLost;
     }
 
-    /** Returns the last progress that the thread has seen. */
+    /** Returns whether the stream has changed since a progress. It reads no file. */
+    boolean hasPassed(final Progress seen) {
+        return isLost
+                || seen.state.commit != control.state().commit
+                || seen.generation != control.generation()
+                || seen.sequence != Watermark.of(control)
+                || seen.changes != control.get(Gauge.CONSUMER_CHANGES);
+    }
+
+    /** Returns the present progress, or throws the error for the client. */
     Progress progress() {
-        return progress == null ? start() : progress;
+        final Progress seen = progress;
+        return seen == null || hasPassed(seen) ? refresh() : seen;
     }
 
-    /** Returns a progress with the present epoch, generation and role. */
-    Progress presentProgress() {
-        final Progress seen = progress();
-        return seen.state.commit == control.state().commit && seen.generation == control.generation()
-                ? seen
-                : refreshNow();
-    }
-
-    private synchronized Progress start() {
-        if (progress == null) {
-            refreshNow();
-            watcher.start();
+    private synchronized Progress refresh() {
+        if (isLost) {
+            throw Errors.NOT_LEADER_OR_FOLLOWER.exception("the stream was deleted or replaced");
         }
-        return progress;
-    }
-
-    /** Reads the journal, instead of waiting for the thread. */
-    Progress refreshNow() {
-        try (MessageSearch search = search()) {
-            refresh(search);
-            return progress;
+        try {
+            Progress next;
+            do {
+                next = read(progress);
+            } while (next.generation != control.generation()
+                    || !next.state.epoch().equals(control.state().epoch()));
+            progress = next;
+            return next;
         } catch (final IOException e) {
             throw storageError(e);
         }
+    }
+
+    private Progress read(final Progress before) throws IOException {
+        final long generation = control.generation();
+        final SiteState state = control.state();
+        final long changes = control.get(Gauge.CONSUMER_CHANGES);
+        final long sequence = Watermark.of(control);
+        final boolean continues = before != null && before.generation == generation;
+        final long count = continues && before.sequence == sequence ? before.watermark : countBefore(sequence);
+        final boolean isKnown = continues && before.changes == changes && before.state.commit == state.commit;
+        return new Progress(
+                state,
+                generation,
+                changes,
+                sequence,
+                continues ? Math.max(count, before.watermark) : count,
+                isKnown ? before.epochs : new LeaderEpochs(state.lineage, Conflict.list(directory, control)),
+                isKnown ? before.settings : StreamSettings.read(directory, control));
+    }
+
+    private long countBefore(final long sequence) throws IOException {
+        if (sequence == 0) {
+            return 0;
+        }
+        if (search == null) {
+            search = search();
+            searchNs = System.nanoTime();
+        }
+        return search.endBefore(sequence).number();
     }
 
     MessageSearch search() {
@@ -142,70 +197,61 @@ final class Topic implements AutoCloseable {
         return error instanceof InternalError ? "a truncation of the control file" : error.toString();
     }
 
-    private void watch() {
-        while (!isLost) {
-            try (MessageSearch search = search()) { // it must not keep a deleted segment for long
-                final long startNs = System.nanoTime();
-                while (!isLost && System.nanoTime() - startNs < CHECK_NS) {
-                    final SiteState state = control.state();
-                    final int siteCount = Math.max(state.members == null ? 1 : 0, state.countedSites());
-                    final long replicated = Watermark.confirmed(
-                            control, state, siteCount, state.epoch().id());
-                    refresh(search);
-                    writers.check();
-                    if (progress.sequence >= control.durable()) {
-                        watch.await(IDLE_NS);
-                    } else if (progress.sequence == Watermark.of(control)) {
-                        control.awaitReplicated(siteCount, replicated, REPLICATION_NS);
-                    }
-                }
-                readers.closeIdle();
-            } catch (final IOException | RuntimeException | InternalError e) {
+    /** Frees what is idle, and notices the changes of other processes. Returns whether this site has been demoted. One thread. */
+    boolean maintain() {
+        final boolean had = hasLed;
+        try {
+            hasLed = control.state().role().leads();
+            wake();
+            writers.check();
+            readers.closeIdle();
+            closeSearch(CHECK_NS); // it must not keep a deleted segment for long
+        } catch (final RuntimeException | InternalError e) {
+            if (!isLost) {
                 events.report(name + ": opens its journal again after " + describe(e));
-                isLost = true;
             }
+            isLost = true;
+            waiting.keySet().forEach(LockSupport::unpark);
         }
-        wake();
+        return had && !hasLed;
     }
 
-    private synchronized void refresh(final MessageSearch search) throws IOException {
-        final Progress before = progress;
-        Progress next;
-        do {
-            final long generation = control.generation();
-            final SiteState state = control.state();
-            final long sequence = Watermark.of(control);
-            final boolean continues = before != null && before.generation == generation;
-            if (continues && before.sequence == sequence && before.state.commit == state.commit) {
-                return;
-            }
-            final long count = search.endBefore(sequence).number();
-            next = new Progress(state, generation, sequence, continues ? Math.max(count, before.watermark) : count);
-        } while (next.generation != control.generation()
-                || !next.state.epoch().equals(control.state().epoch()));
-        progress = next;
-        wake();
-        if (before != null && before.leads() && !next.leads()) {
-            events.report(name + ": closed all connections, because this site is no longer the original");
-            onDemotion.run();
+    private synchronized void closeSearch(final long ageNs) {
+        if (search != null && System.nanoTime() - searchNs >= ageNs) {
+            search.close();
+            search = null;
         }
+    }
+
+    /** Returns whether another process can write the stream. */
+    boolean needsWatch() {
+        return !isLost && hasLed && !writers.isOpen();
     }
 
     /** Wakes the threads whose wait is over. */
     void wake() {
         waiting.forEach((thread, isOver) -> {
-            if (isOver.getAsBoolean()) {
+            if (holds(isOver)) {
                 LockSupport.unpark(thread);
             }
         });
     }
 
-    /** Waits until a condition holds, a time has come, or the client has left. The threads of the topics test the condition too. */
+    /** After an error, the waiting thread must meet it too. */
+    private static boolean holds(final BooleanSupplier isOver) {
+        try {
+            return isOver.getAsBoolean();
+        } catch (final RuntimeException | InternalError _) {
+            return true;
+        }
+    }
+
+    /** Waits until a condition holds, a time has come, or the client has left. Other threads test the condition too. */
     static void await(
             final List<Topic> topics, final BooleanSupplier isOver, final long deadlineNs, final Client client) {
         topics.forEach(topic -> topic.waiting.put(Thread.currentThread(), isOver));
         try {
-            while (!isOver.getAsBoolean() && !client.isGone() && deadlineNs - System.nanoTime() > 0) {
+            while (!holds(isOver) && !client.isGone() && deadlineNs - System.nanoTime() > 0) {
                 LockSupport.parkNanos(Math.min(CHECK_NS, deadlineNs - System.nanoTime()));
             }
         } finally {
@@ -217,12 +263,17 @@ final class Topic implements AutoCloseable {
         return isLost;
     }
 
+    /** Refuses all further requests. */
+    void lose() {
+        isLost = true;
+        waiting.keySet().forEach(LockSupport::unpark);
+    }
+
     /** A request that still uses this object fails, and ends its connection. */
     @Override
     public void close() {
-        isLost = true;
-        watch.wake();
-        KafkaEndpoint.join(watcher);
-        CloseHelper.quietCloseAll(writers, readers, control);
+        lose();
+        control.signal().remove(listener);
+        CloseHelper.quietCloseAll(writers, readers, () -> closeSearch(0), control);
     }
 }

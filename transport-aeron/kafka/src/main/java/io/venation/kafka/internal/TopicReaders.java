@@ -24,7 +24,7 @@ final class TopicReaders implements AutoCloseable {
 
     private record Start(long sequence, long generation, long offset) {}
 
-    private record Recent(long offset, long generation, MemoryRecords records) {}
+    private record Recent(long offset, long generation, int epoch, MemoryRecords records) {}
 
     @FunctionalInterface
     private interface Use<T> {
@@ -35,6 +35,7 @@ final class TopicReaders implements AutoCloseable {
     private final Semaphore permits = new Semaphore(READER_LIMIT, true);
     private final Deque<Idle> idle = new ArrayDeque<>();
     private volatile Start start = new Start(0, 0, 0);
+    private volatile long lastKnownFirst;
 
     /** The consumers at the end of a stream all want the same records. */
     private volatile Recent recent;
@@ -43,8 +44,16 @@ final class TopicReaders implements AutoCloseable {
         this.topic = topic;
     }
 
-    /** Returns the first offset that the retention has left. */
-    long first() {
+    /** Returns the first offset that the retention and the clients have left. */
+    long first(final Topic.Progress progress) {
+        final long first = Math.max(
+                firstKept(),
+                progress.settings() == null ? 0 : progress.settings().start());
+        lastKnownFirst = first;
+        return first;
+    }
+
+    private long firstKept() {
         final long sequence = topic.control.first();
         final long generation = topic.control.generation();
         final Start known = start;
@@ -61,7 +70,7 @@ final class TopicReaders implements AutoCloseable {
 
     /** Returns an earlier result of {@link #first}. Reads no file. */
     long lastKnownFirst() {
-        return start.offset;
+        return lastKnownFirst;
     }
 
     /** Returns records from an offset below the watermark on, or throws the error for the client. */
@@ -75,6 +84,7 @@ final class TopicReaders implements AutoCloseable {
         if (last != null
                 && last.offset == offset
                 && last.generation == progress.generation()
+                && last.epoch == progress.epochs().current()
                 && last.records.sizeInBytes() <= lengthLimit
                 && memory.tryAdd(last.records.sizeInBytes())) {
             return last.records;
@@ -93,7 +103,7 @@ final class TopicReaders implements AutoCloseable {
             return MemoryRecords.EMPTY; // the watermark was that of other messages
         }
         if (records.sizeInBytes() > 0 && encoder.outlivesLease()) {
-            recent = new Recent(offset, progress.generation(), records);
+            recent = new Recent(offset, progress.generation(), progress.epochs().current(), records);
         }
         return records;
     }
@@ -121,8 +131,14 @@ final class TopicReaders implements AutoCloseable {
 
     /** Returns the first record below the watermark whose timestamp is not earlier than a time, or null. */
     TimeSearch.Result find(final long timeMs, final Topic.Progress progress) {
-        final long first = first();
+        final long first = first(progress);
         return use(-1, reader -> TimeSearch.find(reader, first, progress.watermark(), timeMs));
+    }
+
+    /** Returns the first record with the highest timestamp below the watermark, or null. */
+    TimeSearch.Result findLatest(final Topic.Progress progress) {
+        final long first = first(progress);
+        return use(-1, reader -> TimeSearch.findLatest(reader, first, progress.watermark()));
     }
 
     /** Lends a reader at an offset; at any place for -1. After an error, the reader is closed. */
@@ -173,6 +189,7 @@ final class TopicReaders implements AutoCloseable {
     synchronized void closeIdle() {
         while (!idle.isEmpty() && System.nanoTime() - idle.getFirst().sinceNs >= IDLE_NS) {
             idle.removeFirst().reader.close();
+            recent = null;
         }
     }
 

@@ -20,15 +20,25 @@ import org.apache.kafka.common.protocol.Errors;
 /** Holds the journal of a topic for its producers, within one epoch. Any thread. */
 final class TopicWriter implements AutoCloseable {
     private static final int QUEUE_LENGTH = 4 << 20;
+    private static final int SHARED_QUEUE_LENGTH = 256 << 10;
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
     private final Topic topic;
-    private final WriterThreads threads = new WriterThreads(this::onError);
+    private final WriterThreads threads;
     private final JournalWriter writer;
     private final BatchWriter batches;
 
-    TopicWriter(final Topic topic, final KafkaOptions.Writing writing) throws IOException {
+    private boolean isComplete;
+
+    /** If {@code isShared} is true, the writer is one of many. The memory can be null. */
+    TopicWriter(
+            final Topic topic,
+            final KafkaOptions.Writing writing,
+            final boolean isShared,
+            final BatchWriter.Memory memory)
+            throws IOException {
         this.topic = topic;
+        threads = new WriterThreads(this::onError, isShared);
         writer = new JournalWriter(
                 topic.directory,
                 writing.acknowledgement(),
@@ -37,14 +47,14 @@ final class TopicWriter implements AutoCloseable {
                 true,
                 new MessageSender.Options(
                         MessageLimits.DEFAULT_MAX_LENGTH,
-                        QUEUE_LENGTH,
+                        isShared ? SHARED_QUEUE_LENGTH : QUEUE_LENGTH,
                         false,
                         SystemNanoClock.INSTANCE,
                         SystemEpochClock.INSTANCE),
                 threads.writing,
                 threads::wake);
         try {
-            batches = new BatchWriter(topic.directory, writer, SystemNanoClock.INSTANCE);
+            batches = new BatchWriter(topic.directory, writer, SystemNanoClock.INSTANCE, memory);
         } catch (final IOException | RuntimeException e) {
             close();
             throw e;
@@ -66,9 +76,10 @@ final class TopicWriter implements AutoCloseable {
     }
 
     /** Returns the offset of the first record, or throws the error for the client. */
-    long append(final RecordDecoder.Batch batch, final long deadlineNs, final Client client) {
+    long append(
+            final RecordDecoder.Batch batch, final boolean followsRefusal, final long deadlineNs, final Client client) {
         long result;
-        while ((result = tryAppend(batch)) == ResultCode.BACK_PRESSURED
+        while ((result = tryAppend(batch, followsRefusal)) == ResultCode.BACK_PRESSURED
                 && deadlineNs - System.nanoTime() > 0
                 && !client.isGone()) {
             LockSupport.parkNanos(PAUSE_NS);
@@ -79,8 +90,8 @@ final class TopicWriter implements AutoCloseable {
         return result;
     }
 
-    private synchronized long tryAppend(final RecordDecoder.Batch batch) {
-        return batches.append(batch.producer(), batch.entries(), MessageLayout.NO_POSITION);
+    private synchronized long tryAppend(final RecordDecoder.Batch batch, final boolean followsRefusal) {
+        return batches.append(batch.producer(), followsRefusal, batch.entries(), MessageLayout.NO_POSITION);
     }
 
     /** Logs why the accepted batches wait, if the disk is the cause. */
@@ -108,22 +119,36 @@ final class TopicWriter implements AutoCloseable {
         }
         return Map.of(
                         BatchWriter.OUT_OF_ORDER, Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
-                        BatchWriter.UNKNOWN_PRODUCER, Errors.UNKNOWN_PRODUCER_ID,
                         BatchWriter.OLD_EPOCH, Errors.INVALID_PRODUCER_EPOCH,
-                        BatchWriter.TOO_MANY_PRODUCERS, Errors.THROTTLING_QUOTA_EXCEEDED,
+                        BatchWriter.TOO_MANY_PRODUCERS, Errors.KAFKA_STORAGE_ERROR,
                         ResultCode.BACK_PRESSURED, Errors.REQUEST_TIMED_OUT)
                 .getOrDefault(code, Errors.NOT_LEADER_OR_FOLLOWER)
                 .exception();
     }
 
-    /** Returns the answer for the records before an offset, or null while it is open. Reads no file. */
+    /** Returns the answer for the records before an offset, or null while it is open. */
     Errors outcome(final long end, final boolean waitsForAll) {
-        final Topic.Progress served = topic.progress();
+        final Topic.Progress served;
+        try {
+            served = topic.progress();
+        } catch (final ApiException e) {
+            return Errors.forException(e);
+        }
         return switch (writer.tracker.outcome(end, waitsForAll, served.state(), served.watermark())) {
             case ACKNOWLEDGED -> Errors.NONE;
-            case PENDING -> topic.isLost() ? Errors.NOT_LEADER_OR_FOLLOWER : null;
+            case PENDING -> null;
             case UNKNOWN -> Errors.NOT_LEADER_OR_FOLLOWER;
         };
+    }
+
+    /** Returns whether all batches are durable. */
+    boolean isAtRest() {
+        return !writer.sender.hasBacklog() && topic.control.durable() == topic.control.written();
+    }
+
+    /** Returns null unless the writer was closed without an error. */
+    synchronized BatchWriter.Memory memory() {
+        return isComplete ? new BatchWriter.Memory(batches) : null;
     }
 
     /** Returns whether the writer takes no more records. */
@@ -137,6 +162,7 @@ final class TopicWriter implements AutoCloseable {
         threads.close();
         try {
             writer.close();
+            isComplete = true;
         } catch (final IOException e) {
             topic.events.report(topic.name
                     + ": closed its writer. The next record opens another one, without a restart of this site. Cause: "

@@ -2,20 +2,23 @@ package io.venation.kafka.internal;
 
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
+import io.venation.link.internal.batch.BatchWriter;
 import io.venation.link.internal.write.Originals;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
-import org.agrona.CloseHelper;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Decides whether a topic takes records, and opens a writer at the first one. Until then, another program can write. Any thread. */
 final class TopicWriters implements AutoCloseable {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long SITES_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Topic topic;
+    private final Pool pool;
     private final KafkaOptions.Writing writing;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile TopicWriter writer;
@@ -25,15 +28,37 @@ final class TopicWriters implements AutoCloseable {
 
     private ApiException failure;
     private long failedNs;
+    private volatile long usedNs;
 
-    TopicWriters(final Topic topic, final KafkaOptions.Writing writing) {
+    /** Of the last writer, if it was closed because it was idle. */
+    private BatchWriter.Memory memory;
+
+    /** Counts the writers of a site. The first ones have their own threads and long queues, and stay open. */
+    static final class Pool {
+        static final int OWN_LIMIT = 16;
+
+        private final KafkaOptions.Writing writing;
+        private final AtomicInteger count = new AtomicInteger();
+
+        Pool(final KafkaOptions.Writing writing) {
+            this.writing = writing;
+        }
+    }
+
+    TopicWriters(final Topic topic, final Pool pool) {
         this.topic = topic;
-        this.writing = writing;
+        this.pool = pool;
+        writing = pool.writing;
+    }
+
+    boolean isOpen() {
+        return writer != null;
     }
 
     /** Returns the writer, or throws the error for the client. */
     TopicWriter require(final boolean waitsForAll) {
-        final SiteState state = topic.presentProgress().state();
+        final SiteState state = topic.control.state();
+        usedNs = System.nanoTime();
         if (!state.invitesWriters()) {
             throw Errors.NOT_LEADER_OR_FOLLOWER.exception("this site is not the original of the stream");
         }
@@ -77,7 +102,10 @@ final class TopicWriters implements AutoCloseable {
                 if (topic.isLost() || (failure != null && System.nanoTime() - failedNs < RETRY_NS)) {
                     throw failure == null ? Errors.NOT_LEADER_OR_FOLLOWER.exception() : failure;
                 }
-                writer = new TopicWriter(topic, writing);
+                final BatchWriter.Memory former = memory;
+                memory = null;
+                writer = new TopicWriter(topic, writing, pool.count.get() >= Pool.OWN_LIMIT, former);
+                pool.count.incrementAndGet();
             }
             return writer;
         } catch (final IOException e) {
@@ -98,12 +126,19 @@ final class TopicWriters implements AutoCloseable {
         }
     }
 
-    /** Closes a writer that has stopped, and reports one that waits for its disk. Does not wait for one that starts. */
+    /** Closes a writer that has stopped, or is one of many and idle. Reports one that waits for its disk. Does not wait for one that starts. */
     void check() {
         if (writer != null && lock.tryLock()) {
             try {
                 if (writer != null && writer.isStopped()) {
                     close();
+                } else if (writer != null
+                        && pool.count.get() > Pool.OWN_LIMIT
+                        && System.nanoTime() - usedNs >= IDLE_NS
+                        && writer.isAtRest()) {
+                    final TopicWriter idle = writer;
+                    close();
+                    memory = idle.memory();
                 } else if (writer != null) {
                     writer.checkDisk();
                 }
@@ -119,7 +154,10 @@ final class TopicWriters implements AutoCloseable {
         try {
             final TopicWriter former = writer;
             writer = null;
-            CloseHelper.close(former);
+            if (former != null) {
+                pool.count.decrementAndGet();
+                former.close();
+            }
         } finally {
             lock.unlock();
         }

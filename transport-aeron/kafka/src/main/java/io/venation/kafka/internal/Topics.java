@@ -2,31 +2,58 @@ package io.venation.kafka.internal;
 
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.StreamContent;
+import io.venation.journal.internal.StreamSettings;
 import io.venation.link.LinkSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.agrona.CloseHelper;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Finds the streams by their names, and opens each at its first use. A name of a client never becomes a path. Any thread. */
+/**
+ * Finds the streams of the topics, and opens each at its first use. Partition 0 is the stream with the name of the topic, and partition 7 of
+ * {@code orders} is the stream {@code orders@7}. A name of a client never becomes a path here. Any thread.
+ */
 final class Topics implements AutoCloseable {
+    static final int PARTITION_LIMIT = 256;
+
     private static final long LISTING_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final Pattern PARTITION = Pattern.compile("(.+)@([1-9][0-9]{0,2})");
 
     /** Has a lock for one stream, so that a slow disk holds up no other. */
     private final class Slot {
         private final Path directory;
-        private Topic topic;
+        private volatile Topic topic;
+
+        /** The topic and the partition that its name suggests; null for most names. */
+        private final TopicPartition suggested;
+
+        /** A stream of an earlier release can have such a name, but it has no settings. */
+        private volatile boolean isPartition;
 
         Slot(final Path directory) {
             this.directory = directory;
+            final Matcher name = PARTITION.matcher(LinkSource.streamName(directory));
+            suggested = name.matches() && Integer.parseInt(name.group(2)) < PARTITION_LIMIT
+                    ? new TopicPartition(name.group(1), Integer.parseInt(name.group(2)))
+                    : null;
         }
 
         synchronized Topic open(final String name) throws IOException {
@@ -37,42 +64,67 @@ final class Topics implements AutoCloseable {
                 if (!JournalDirectory.hasJournal(directory)) {
                     throw Errors.NOT_LEADER_OR_FOLLOWER.exception("this site does not have the stream yet");
                 }
-                topic = new Topic(name, directory, options.writing(), events, onDemotion);
+                topic = new Topic(name, directory, writers, events, onChange);
+                onChange.run();
             }
             return topic;
         }
 
         synchronized void close() {
-            CloseHelper.quietClose(topic);
-            topic = null;
+            if (topic != null) {
+                topic.lose();
+                foreignWriters.stop();
+                CloseHelper.quietClose(topic);
+                topic = null;
+            }
         }
     }
 
     private final KafkaOptions options;
     private final Events events;
-    private final Runnable onDemotion;
+    private final Runnable onChange;
+    private final TopicWriters.Pool writers;
+    private final ForeignWriters foreignWriters = new ForeignWriters();
     private final Map<String, Slot> slots = new ConcurrentHashMap<>();
     private final AtomicLong listedNs = new AtomicLong(System.nanoTime());
 
-    Topics(final KafkaOptions options, final Events events, final Runnable onDemotion) {
+    /** By topic: the number of its partitions. */
+    private volatile SortedMap<String, Integer> counts = new TreeMap<>();
+
+    /** The action must lead to {@link #maintain} in another thread. */
+    Topics(final KafkaOptions options, final Events events, final Runnable onChange) {
         this.options = options;
         this.events = events;
-        this.onDemotion = onDemotion;
+        this.onChange = onChange;
+        writers = new TopicWriters.Pool(options.writing());
+    }
+
+    static String streamName(final String topic, final int partition) {
+        return partition == 0 ? topic : topic + "@" + partition;
     }
 
     /** Reads the list of streams. After an error, they stay as they are. */
-    void list() {
+    synchronized void list() {
         try {
             final Set<String> names = new HashSet<>();
             for (final Path directory : options.directories().list()) {
                 names.add(LinkSource.streamName(directory));
-                slots.putIfAbsent(LinkSource.streamName(directory), new Slot(directory));
+                slots.computeIfAbsent(LinkSource.streamName(directory), _ -> new Slot(directory));
             }
+            final SortedMap<String, Integer> found = new TreeMap<>();
             slots.forEach((name, slot) -> {
-                if (!names.contains(name) && slots.remove(name, slot)) {
-                    slot.close();
+                if (!names.contains(name)) {
+                    slots.remove(name).close();
+                    return;
+                }
+                slot.isPartition = slot.isPartition || (slot.suggested != null && StreamSettings.exist(slot.directory));
+                if (!slot.isPartition) {
+                    found.merge(name, 1, Math::max);
+                } else if (names.contains(slot.suggested.topic())) {
+                    found.merge(slot.suggested.topic(), slot.suggested.partition() + 1, Math::max);
                 }
             });
+            counts = found;
         } catch (final IOException | UncheckedIOException | IllegalArgumentException e) {
             events.report("the topics stay as they are: " + e.getMessage());
         }
@@ -87,21 +139,41 @@ final class Topics implements AutoCloseable {
 
     List<String> names() {
         listIfDue();
-        return slots.keySet().stream().sorted().toList();
+        return List.copyOf(counts.keySet());
     }
 
-    /** Returns a topic, or throws the error for the client. */
+    /** Returns 0 for a topic that does not exist. */
+    int partitionCount(final String name) {
+        listIfDue();
+        return counts.getOrDefault(name, 0);
+    }
+
+    int streamCount() {
+        return slots.size();
+    }
+
+    /** Returns the directories of the partitions above 0, even if their topic does not exist. */
+    List<Path> furtherPartitions(final String name) {
+        return slots.values().stream()
+                .filter(slot -> slot.isPartition && slot.suggested.topic().equals(name))
+                .map(slot -> slot.directory)
+                .toList();
+    }
+
+    /** Returns a partition, or throws the error for the client. */
     Topic find(final String name, final int partition, final boolean isPermitted) {
         if (!isPermitted) {
             throw Errors.TOPIC_AUTHORIZATION_FAILED.exception();
         }
-        listIfDue();
-        final Slot slot = slots.get(name);
-        if (slot == null || partition != 0) {
+        if (partition < 0 || partition >= partitionCount(name)) {
             throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception();
         }
+        final Slot slot = slots.get(streamName(name, partition));
+        if (slot == null || slot.isPartition != (partition > 0)) {
+            throw Errors.NOT_LEADER_OR_FOLLOWER.exception("this site does not have the stream yet");
+        }
         try {
-            final Topic topic = slot.open(name);
+            final Topic topic = slot.open(streamName(name, partition));
             if (topic.control.isContentDecided() && topic.control.content() != StreamContent.MESSAGES) {
                 throw Errors.INVALID_TOPIC_EXCEPTION.exception("the stream contains bytes, not messages");
             }
@@ -110,6 +182,48 @@ final class Topics implements AutoCloseable {
             events.report(e.getMessage());
             throw Errors.KAFKA_STORAGE_ERROR.exception();
         }
+    }
+
+    /** Returns all partitions that can be opened, in order. */
+    SequencedMap<TopicPartition, Topic> all() {
+        final SequencedMap<TopicPartition, Topic> all = new LinkedHashMap<>();
+        for (final String name : names()) {
+            for (int partition = 0; partition < partitionCount(name); partition++) {
+                try {
+                    all.put(new TopicPartition(name, partition), find(name, partition, true));
+                } catch (final ApiException _) {
+                    // a request for this partition gets the error
+                }
+            }
+        }
+        return all;
+    }
+
+    /** Closes a stream that is about to be deleted. */
+    void release(final Path directory) {
+        Optional.ofNullable(slots.get(LinkSource.streamName(directory))).ifPresent(Slot::close);
+    }
+
+    /** Maintains the open streams. Returns whether this site is no longer the original of one. One thread. */
+    boolean maintain() {
+        listIfDue();
+        final List<Topic> open = slots.values().stream()
+                .map(slot -> slot.topic)
+                .filter(Objects::nonNull)
+                .toList();
+        boolean isDemoted = false;
+        for (final Topic topic : open) {
+            if (topic.maintain()) {
+                isDemoted = true;
+                events.report(topic.name + ": closed all connections, because this site is no longer the original");
+            }
+        }
+        try {
+            foreignWriters.update(open);
+        } catch (final InternalError _) {
+            // the next turn loses the topic whose control file is truncated
+        }
+        return isDemoted;
     }
 
     @Override

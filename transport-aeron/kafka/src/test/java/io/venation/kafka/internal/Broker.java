@@ -9,6 +9,7 @@ import io.venation.journal.Retention;
 import io.venation.link.Acknowledgement;
 import io.venation.link.LinkMessageReader;
 import io.venation.link.LinkMessageWriter;
+import io.venation.link.LinkSite;
 import io.venation.link.internal.write.Originals;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,6 +27,7 @@ import javax.net.ssl.SSLContext;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -45,12 +47,15 @@ final class Broker implements AutoCloseable {
     final List<String> log = new CopyOnWriteArrayList<>();
     KafkaOptions.Writing writing = DURABLE;
     int connectionLimit = KafkaEndpoint.CONNECTION_LIMIT;
+    LinkSite.Directories directories;
+    KafkaOptions.Layout layout = new KafkaOptions.Layout(null, false, false, 1, 1, Retention.ALL);
     SSLContext tls;
     KafkaOptions.Users users;
     KafkaEndpoint endpoint;
 
     Broker(final Path folder) {
         directory = folder.resolve(TOPIC);
+        directories = () -> List.of(directory);
     }
 
     /** Creates the stream, and starts. */
@@ -69,8 +74,9 @@ final class Broker implements AutoCloseable {
         close();
         final InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
         endpoint = new KafkaEndpoint(
-                new KafkaOptions(address, address, tls, users, () -> List.of(directory), writing, log::add),
-                connectionLimit);
+                new KafkaOptions(address, address, tls, users, directories, layout, writing, log::add),
+                connectionLimit,
+                0);
         return this;
     }
 
@@ -81,6 +87,10 @@ final class Broker implements AutoCloseable {
             settings.put((String) pairs[i], pairs[i + 1]);
         }
         return settings;
+    }
+
+    Admin admin() {
+        return Admin.create(settings());
     }
 
     KafkaProducer<String, String> producer(final Object... pairs) {

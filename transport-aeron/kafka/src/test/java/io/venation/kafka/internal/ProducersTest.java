@@ -2,6 +2,7 @@ package io.venation.kafka.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -9,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.venation.SmallDisk;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.internal.FrameLocation;
+import io.venation.link.Acknowledgement;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -43,13 +45,29 @@ final class ProducersTest extends SingleSite {
             assertEquals(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, wire.produce(Wire.ALL, Wire.batch(7, 0, 0, "a", "b")));
             assertEquals(2L, wire.produce(Wire.ALL, Wire.batch(7, 0, 2, "a", "b")));
             assertEquals(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, wire.produce(Wire.ALL, Wire.batch(7, 0, 13, "gap")));
-            assertEquals(Errors.UNKNOWN_PRODUCER_ID, wire.produce(Wire.ALL, Wire.batch(8, 0, 1, "second")));
             assertEquals(
                     Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, wire.produce(Wire.ALL, Wire.batch(7, 1, 12, "new epoch")));
             assertEquals(12L, wire.produce(Wire.ALL, Wire.batch(7, 1, 0, "new epoch")));
             assertEquals(Errors.INVALID_PRODUCER_EPOCH, wire.produce(Wire.ALL, Wire.batch(7, 0, 12, "old epoch")));
             assertEquals(13, wire.watermark());
         }
+    }
+
+    @Test
+    void shouldContinueAForgottenProducerButLetNoBatchOvertakeARefusedOne() throws Exception {
+        try (Wire wire = broker.connect()) {
+            assertEquals(0L, wire.produce(1, Wire.batch(7, 0, 40, "forgotten")));
+        }
+        broker.writing = new KafkaOptions.Writing(new Acknowledgement.Replicated(1), null, false);
+        try (Wire wire = broker.restart().connect()) {
+            for (final int id : new int[] {7, 8}) {
+                assertEquals(Errors.NOT_ENOUGH_REPLICAS, wire.produce(Wire.ALL, Wire.batch(id, 0, 41, "first")));
+                assertEquals(Errors.NOT_ENOUGH_REPLICAS, wire.produce(1, Wire.batch(id, 0, 42, "second")));
+                assertInstanceOf(Long.class, wire.produce(1, Wire.batch(id, 0, 41, "first")));
+                assertInstanceOf(Long.class, wire.produce(1, Wire.batch(id, 0, 42, "second")));
+            }
+        }
+        assertEquals(List.of("forgotten", "first", "second", "first", "second"), broker.read());
     }
 
     @Test
@@ -129,7 +147,7 @@ final class ProducersTest extends SingleSite {
             for (int id = 0; id < 4_096; id++) {
                 wire.send(Wire.encode(Wire.produceRequest(0, Wire.batch(id, 0, 0, "x")), 9));
             }
-            assertEquals(Errors.THROTTLING_QUOTA_EXCEEDED, wire.produce(Wire.ALL, Wire.batch(4_096, 0, 0, "x")));
+            assertEquals(Errors.KAFKA_STORAGE_ERROR, wire.produce(Wire.ALL, Wire.batch(4_096, 0, 0, "x")));
             assertEquals(0L, wire.produce(Wire.ALL, Wire.batch(0, 0, 0, "x")));
             assertTrue(large.hasLogged("refused a new idempotent producer"), large.log::toString);
         }

@@ -34,9 +34,9 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.protocol.Errors;
@@ -191,18 +191,18 @@ final class RecordsTest extends SingleSite {
         try (Wire wire = broker.connect()) {
             wire.send(Wire.encode(Wire.produceRequest(0, Wire.plain("quiet")), 9));
             assertEquals(1L, wire.produce(1, Wire.plain("loud")));
-            wire.send(Wire.encode(Wire.produceRequest(0, Wire.batch(1, 0, 5, "refused")), 9));
+            wire.send(Wire.encode(Wire.produceRequest(0, MemoryRecords.EMPTY), 9));
             assertTrue(wire.isEnded());
         }
     }
 
     @Test
-    void shouldRefuseTransactionsAndAdministration() throws Exception {
+    void shouldRefuseTransactionsAndTheDeletionOfANamedStream() throws Exception {
         try (KafkaProducer<String, String> producer = broker.producer("transactional.id", "t");
                 Admin admin = Admin.create(broker.settings())) {
             assertThrows(TransactionalIdAuthorizationException.class, producer::initTransactions);
             assertInstanceOf(
-                    UnsupportedVersionException.class,
+                    PolicyViolationException.class,
                     assertThrows(
                                     ExecutionException.class,
                                     admin.deleteTopics(List.of(Broker.TOPIC)).all()::get)

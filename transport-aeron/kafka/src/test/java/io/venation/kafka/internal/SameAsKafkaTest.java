@@ -3,12 +3,10 @@ package io.venation.kafka.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.venation.aeron.FreePort;
-import io.venation.kafka.MavenJars;
+import io.venation.kafka.RealKafka;
 import io.venation.link.internal.batch.ProducerBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,7 +19,6 @@ import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -54,46 +51,10 @@ final class SameAsKafkaTest extends SingleSite {
         Object run(Wire wire) throws IOException;
     }
 
-    private Process startKafka(final int port) throws Exception {
-        final Path jars = MavenJars.ofKafka(folder);
-        final Path settings = Files.writeString(folder.resolve("server.properties"), """
-                node.id=0
-                process.roles=broker,controller
-                listeners=PLAINTEXT://127.0.0.1:%d,CONTROLLER://%2$s
-                controller.listener.names=CONTROLLER
-                controller.quorum.voters=0@%2$s
-                log.dirs=%3$s
-                offsets.topic.num.partitions=1
-                offsets.topic.replication.factor=1
-                offset.metadata.max.bytes=0
-                """.formatted(
-                        port, FreePort.findAddress(), folder.resolve("kafka")));
-        assertEquals(
-                0,
-                start(
-                                jars,
-                                "kafka.tools.StorageTool",
-                                "format",
-                                "-t",
-                                new Uuid(1, 2).toString(),
-                                "-c",
-                                settings.toString())
-                        .waitFor());
-        return start(jars, "kafka.Kafka", settings.toString());
-    }
-
-    private Process start(final Path jars, final String... words) throws IOException {
-        return new ProcessBuilder(Stream.concat(MavenJars.java(jars).stream(), Stream.of(words))
-                        .toList())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("kafka.log").toFile())
-                .start();
-    }
-
     @Test
     void shouldAnswerAsKafkaDoes() throws Exception {
         final int port = FreePort.find();
-        final Process server = startKafka(port);
+        final Process server = RealKafka.start(folder, port);
         try (Admin admin =
                 Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + port, "default.api.timeout.ms", 300_000))) {
             admin.createTopics(List.of(new NewTopic(Broker.TOPIC, 1, (short) 1)))
@@ -139,7 +100,7 @@ final class SameAsKafkaTest extends SingleSite {
                         .getFirst()
                         .partitions()
                         .getFirst()
-                        .setCommittedMetadata(random.nextInt(10) == 0 ? "note" : "");
+                        .setCommittedMetadata("m".repeat(random.nextInt(10) == 0 ? 4_096 + random.nextInt(2) : 0));
                 compare("commit", wire -> wire.commit(request));
             }
             case 4 -> compare("position", wire -> wire.committed(group));
@@ -175,7 +136,7 @@ final class SameAsKafkaTest extends SingleSite {
         return random.nextInt(5) == 0 ? null : bytes;
     }
 
-    /** A new producer starts at 0. Kafka would accept any sequence from it, and a link does not. */
+    /** A new producer starts at 0, because Kafka accepts another sequence only in a partition with records. */
     private ProducerBatch choose(final int id) {
         final List<ProducerBatch> former = accepted.computeIfAbsent(id, _ -> new ArrayList<>());
         final int count = 1 + random.nextInt(5);

@@ -59,10 +59,11 @@ final class SitesTest {
         final Broker broker = new Broker(folder.resolve(name));
         LatticePlane plane;
         LinkEnd link;
+        boolean rewinds = true;
 
         void connect() throws IOException {
             final LinkSite.Options options =
-                    LinkSite.Options.of(broker.directory).rewinding();
+                    rewinds ? LinkSite.Options.of(broker.directory).rewinding() : LinkSite.Options.of(broker.directory);
             plane = LatticePlane.launch();
             link = LinkEnd.site(
                     plane,
@@ -185,6 +186,62 @@ final class SitesTest {
                     Broker.poll(consumer, 2).stream()
                             .map(record -> record.leaderEpoch().orElseThrow())
                             .toList());
+        }
+    }
+
+    @Test
+    void shouldLetOnlyAFirstOrLowerCommitWaitForTheOtherSite() throws Exception {
+        start(2);
+        final Site a = sites.getFirst();
+        final Site b = sites.getLast();
+        try (Wire atA = a.broker.connect();
+                Wire atB = b.broker.connect();
+                Wire beside = a.broker.connect()) {
+            assertEquals(Errors.NONE, atA.commit(Wire.commitRequest("billing", 0, -1)));
+            assertEquals(0L, atB.committed("billing"));
+            b.disconnect();
+            assertEquals(Errors.NONE, atA.commit(Wire.commitRequest("billing", 5, -1)));
+            atA.send(Wire.commitRequest("billing", 1, -1), 8);
+            Broker.await(() -> beside.committed("billing").equals(1L));
+            assertEquals(Errors.COORDINATOR_NOT_AVAILABLE, beside.commit(Wire.commitRequest("billing", 2, -1)));
+            b.connect();
+            Broker.await(() -> beside.commit(Wire.commitRequest("billing", 2, -1)) == Errors.NONE);
+            assertEquals(2L, atB.committed("billing"));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldShowAConflictToTheConsumersOfTheLoser() throws Exception {
+        start(3);
+        final Site winner = sites.get(1);
+        final Site loser = sites.get(2);
+        sites.forEach(Site::disconnect);
+        continueAlone(winner);
+        continueAlone(loser);
+        assertEquals(1L, winner.produce(Wire.plain("w1", "w2", "w3")));
+        assertEquals(1L, loser.produce(Wire.plain("l1", "l2")));
+        try (KafkaConsumer<String, String> consumer = loser.broker.consumer();
+                Wire wire = winner.broker.connect()) {
+            consumer.assign(List.of(Broker.PARTITION));
+            assertEquals("l2", Broker.poll(consumer, 3).getLast().value());
+            loser.broker.restart(); // ends its writer
+            winner.rewinds = false;
+            winner.connect();
+            loser.connect();
+            final List<String> values = new ArrayList<>();
+            while (!values.contains("w1")) {
+                Broker.poll(consumer, 1).forEach(record -> values.add(record.value()));
+            }
+            assertEquals(List.of("w1", "w2", "w3"), values.subList(values.indexOf("w1"), values.size()));
+            final MetadataRequestData all = new MetadataRequestData().setTopics(null);
+            Broker.await(() -> ((MetadataResponseData) wire.call(all, 12))
+                            .topics()
+                            .find(Broker.TOPIC)
+                            .partitions()
+                            .getFirst()
+                            .leaderEpoch()
+                    > 1);
         }
     }
 

@@ -9,14 +9,21 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
+import java.security.KeyStoreException;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
+import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.ArrayList;
+import java.security.spec.PSSParameterSpec;
 import java.util.Base64;
-import java.util.List;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,6 +32,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import org.slf4j.LoggerFactory;
 
 /** Reads the certificates and keys for TLS with other programs. */
 public final class PemFiles {
@@ -76,6 +84,7 @@ public final class PemFiles {
 
     private static KeyManager[] keyManagers(final Path chainFile, final Path keyFile) throws IOException {
         final Certificate[] chain = chain(chainFile);
+        warnUnlessValid(chainFile, (X509Certificate) chain[0]);
         final Matcher text = KEY.matcher(read(keyFile));
         if (!text.find()) {
             throw new IOException(keyFile + ": has no key in PKCS #8 without a password. Convert it: openssl pkey -in "
@@ -89,15 +98,30 @@ public final class PemFiles {
             requirePair(key, chain[0]);
             final KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
-            store.setKeyEntry("server", key, new char[0], chain);
+            try {
+                store.setKeyEntry("server", key, new char[0], chain);
+            } catch (final KeyStoreException e) {
+                throw new IOException(chainFile + ": each certificate must be followed by that of its issuer", e);
+            }
             final KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             managers.init(store, new char[0]);
             return managers.getKeyManagers();
         } catch (final GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(
-                    keyFile + ": is not the key of the first certificate in " + chainFile
-                            + ", or their issuers are out of order",
-                    e);
+            throw new IOException(keyFile + ": is not the key of the first certificate in " + chainFile, e);
+        }
+    }
+
+    private static void warnUnlessValid(final Path file, final X509Certificate certificate) throws IOException {
+        try {
+            certificate.checkValidity();
+        } catch (final CertificateException _) {
+            // Some clients do not check it, and a wrong clock must not stop the site.
+            LoggerFactory.getLogger(PemFiles.class)
+                    .warn(
+                            "{}: clients refuse the certificate, because it has expired or is not valid yet. It is valid from {} to {}",
+                            file,
+                            certificate.getNotBefore().toInstant(),
+                            certificate.getNotAfter().toInstant());
         }
     }
 
@@ -110,11 +134,14 @@ public final class PemFiles {
     }
 
     private static Certificate[] chain(final Path file) throws IOException {
-        final List<Certificate> chain = new ArrayList<>();
+        final Set<Certificate> chain = new LinkedHashSet<>(); // a full chain can repeat the certificate
         try {
-            final Matcher text = Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)-----END")
+            final Matcher text = Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)(-----END)?")
                     .matcher(read(file));
             while (text.find()) {
+                if (text.group(2) == null) {
+                    throw new CertificateException("it has no end");
+                }
                 chain.add(CertificateFactory.getInstance("X.509")
                         .generateCertificate(
                                 new ByteArrayInputStream(Base64.getMimeDecoder().decode(text.group(1)))));
@@ -138,6 +165,10 @@ public final class PemFiles {
                     case "EC" -> "SHA256withECDSA";
                     default -> key.getAlgorithm();
                 });
+        if (key instanceof final RSAKey rsa && key.getAlgorithm().equals("RSASSA-PSS")) {
+            signature.setParameter(Objects.requireNonNullElse(
+                    rsa.getParams(), new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, 32, 1)));
+        }
         signature.initSign(key);
         final byte[] signed = signature.sign();
         signature.initVerify(certificate.getPublicKey());

@@ -12,6 +12,7 @@ import io.venation.message.internal.MessageLayout;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.UUID;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
@@ -27,8 +28,6 @@ public final class BatchWriter {
 
     /** An earlier batch of the producer is missing, or this one is older than the last five. */
     public static final long OUT_OF_ORDER = -101;
-    /** The stream has no batch of the producer, and this is not its first. */
-    public static final long UNKNOWN_PRODUCER = -102;
     /** The producer has written in a later epoch. */
     public static final long OLD_EPOCH = -103;
     /** A new producer must wait until another one has been idle for some minutes. */
@@ -37,7 +36,8 @@ public final class BatchWriter {
     private final JournalWriter writer;
     private final JournalControl control;
     private final NanoClock clock;
-    private final Producers producers = new Producers();
+    private final Producers producers;
+    private final UUID epochId;
     private final Annotations annotations = new Annotations();
     private long next;
     private long highestTimestampMs;
@@ -48,17 +48,42 @@ public final class BatchWriter {
     /**
      * Reads the sequences of the producers. The caller closes the writer, and offers nothing to it.
      *
+     * @param memory of the last writer in this process, or null. It saves the reading if the stream has not changed since.
      * @throws IOException if one of the last frames is damaged. A repeated batch could then be written twice.
      */
-    public BatchWriter(final Path directory, final JournalWriter writer, final NanoClock clock) throws IOException {
+    public BatchWriter(final Path directory, final JournalWriter writer, final NanoClock clock, final Memory memory)
+            throws IOException {
         this.writer = writer;
         this.clock = clock;
         control = writer.journal.control();
         next = writer.recovered.number();
         frameCount = control.header().segmentFrames();
         highestTimestampMs = next == 0 ? Long.MIN_VALUE : writer.recovered.timeMs();
-        if (control.hasBlocks()) {
-            recover(directory);
+        epochId = control.state().epoch().id();
+        if (memory != null && memory.epochId.equals(epochId) && memory.next == next) {
+            producers = memory.producers;
+            highestTimestampMs = memory.highestTimestampMs;
+        } else {
+            producers = new Producers();
+            if (control.hasBlocks()) {
+                recover(directory);
+            }
+        }
+    }
+
+    /** Keeps the producers of an idle stream, without the threads and buffers of its writer. */
+    public static final class Memory {
+        private final Producers producers;
+        private final UUID epochId;
+        private final long next;
+        private final long highestTimestampMs;
+
+        /** Call this only if the writer has made all batches durable, and is closed. */
+        public Memory(final BatchWriter writer) {
+            producers = writer.producers;
+            epochId = writer.epochId;
+            next = writer.next;
+            highestTimestampMs = writer.highestTimestampMs;
         }
     }
 
@@ -104,16 +129,19 @@ public final class BatchWriter {
     }
 
     /**
-     * Appends a batch, unless the stream has it already.
+     * Appends a batch, unless the stream has it already. A producer that the stream does not know can begin at any sequence, because
+     * the stream can have forgotten it.
      *
      * @param batch    null if the producer is not idempotent.
+     * @param followsRefusal whether an earlier batch of the producer is {@linkplain RefusedBatch refused}.
      * @param messages up to {@link #LENGTH_LIMIT} bytes.
      * @param position of the last message, or {@link MessageLayout#NO_POSITION}.
      * @return the number of its first message, a code of this class, or one of {@link io.venation.link.LinkMessageWriter#offer}.
      */
-    public long append(final ProducerBatch batch, final BatchEntries messages, final long position) {
+    public long append(
+            final ProducerBatch batch, final boolean followsRefusal, final BatchEntries messages, final long position) {
         final long nowNs = clock.nanoTime();
-        final long known = batch == null ? Producers.NEXT : producers.check(batch, nowNs);
+        final long known = batch == null ? Producers.NEXT : producers.check(batch, followsRefusal, nowNs);
         if (known != Producers.NEXT) {
             return known;
         }

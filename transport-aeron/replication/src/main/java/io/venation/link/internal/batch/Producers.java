@@ -35,11 +35,11 @@ final class Producers {
     private final SequencedMap<Long, Producer> byId = new LinkedHashMap<>();
 
     /** Returns {@link #NEXT}, the first number of a batch that the stream has already, or a code of {@link BatchWriter}. */
-    long check(final ProducerBatch batch, final long nowNs) {
+    long check(final ProducerBatch batch, final boolean followsRefusal, final long nowNs) {
         final Producer producer = byId.get(batch.producerId());
         if (producer == null) {
-            if (batch.firstSequence() != 0) {
-                return BatchWriter.UNKNOWN_PRODUCER;
+            if (followsRefusal) {
+                return BatchWriter.OUT_OF_ORDER;
             }
             return byId.size() >= LIMIT && nowNs - byId.firstEntry().getValue().writtenNs < PROTECTED_NS
                     ? BatchWriter.TOO_MANY_PRODUCERS

@@ -54,6 +54,18 @@ public final class TimeSearch {
         return null;
     }
 
+    /** Does the same for the highest timestamp. If only deleted messages had it, the result is null. */
+    public static Result findLatest(final LinkMessageReader reader, final long first, final long end)
+            throws IOException {
+        if (first >= end) {
+            return null;
+        }
+        final TimeSearch search = new TimeSearch(reader);
+        reader.seek(end - 1);
+        search.read(true);
+        return find(reader, first, end, search.highestMs);
+    }
+
     private void read(final boolean isProbe) throws IOException {
         if (reader.poll(isProbe ? this::onProbe : this::onMessage, 1) <= 0) {
             throw new IOException("message " + reader.next() + " cannot be read");

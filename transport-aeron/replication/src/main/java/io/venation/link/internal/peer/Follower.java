@@ -1,7 +1,7 @@
 package io.venation.link.internal.peer;
 
-import io.venation.journal.JournalGap;
 import io.venation.journal.JournalControl;
+import io.venation.journal.JournalGap;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.StreamContent;
 import io.venation.journal.internal.Alert;

@@ -47,7 +47,9 @@ public enum LinkFault {
     /** If the streams move together, the operator creates and deletes a second stream, also at an original that is cut off. */
     SECOND_STREAM,
     /** The arbiter loses its record. */
-    LOST_RECORD;
+    LOST_RECORD,
+    /** Groups commit positions at each site that considers itself the original, as Kafka's consumers do. */
+    GROUPS;
 
     /** Returns whether this kind changes how the sites and the operator react, and has no time of its own. */
     boolean isHabit() {

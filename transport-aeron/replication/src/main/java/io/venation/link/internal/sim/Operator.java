@@ -215,9 +215,9 @@ final class Operator {
                     .ifPresent(host -> promote(host, true));
             original.advice.removeIf(line -> line.contains("promote --force` there") && !line.contains("add --force"));
             if (original.advises("add --force")) {
- recordGap();
- original.advice.clear();
- }
+                recordGap();
+                original.advice.clear();
+            }
         } else if (original.holdings.isDamaged && !Command.verify(world, original)) {
             if (world.isChain) {
                 connectAllSites();

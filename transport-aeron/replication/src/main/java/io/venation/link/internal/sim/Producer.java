@@ -2,6 +2,7 @@ package io.venation.link.internal.sim;
 
 import io.venation.link.internal.batch.BatchWriter;
 import io.venation.link.internal.batch.ProducerBatch;
+import io.venation.link.internal.batch.RefusedBatch;
 import io.venation.link.internal.sim.Messages.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,13 @@ final class Producer {
     private final World world;
     private final long id;
     private final List<ProducerBatch> sent = new ArrayList<>();
+
+    /** What the site remembers of the present connection. */
+    RefusedBatch<Long> line = new RefusedBatch<>();
+
+    /** The first batch that the present writer has had no room for, until it is repeated; or null. */
+    private ProducerBatch waiting;
+
     private int epoch;
     private int sequence;
 
@@ -21,8 +29,16 @@ final class Producer {
         this.id = id;
     }
 
+    void reconnect() {
+        line = new RefusedBatch<>();
+        waiting = null;
+    }
+
     /** Returns one of the last batches or a new one. */
     ProducerBatch choose(final boolean mayRepeat) {
+        if (waiting != null && world.chance(50)) {
+            return waiting;
+        }
         if (mayRepeat && !sent.isEmpty() && world.chance(40)) {
             return sent.get(sent.size() - 1 - world.random.nextInt(Math.min(sent.size(), REMEMBERED_COUNT + 1)));
         }
@@ -34,11 +50,23 @@ final class Producer {
     /** Checks the answer of a writer whose stream ends with a message, and whose next number is given. */
     void onAnswer(final ProducerBatch batch, final long answer, final Message last, final long next) {
         final boolean isRefused = answer <= BatchWriter.OUT_OF_ORDER;
-        if (isRefused && batch.equals(sent.getLast())) { // a failover or a kill has lost an earlier batch
+        final boolean overtakes =
+                waiting != null && waiting.epoch() == batch.epoch() && waiting.firstSequence() < batch.firstSequence();
+        final long expected = expected(batch, last, next);
+        final long told =
+                line.answer(batch, answer < 0 ? answer : null, BatchWriter.OUT_OF_ORDER) instanceof final Long code
+                        ? code
+                        : answer;
+        if (!overtakes) {
+            waiting = told < 0 && told > BatchWriter.OUT_OF_ORDER ? batch : null;
+        } else if (told == BatchWriter.OUT_OF_ORDER) {
+            world.fail(batch + " is out of order only because " + waiting + " must be repeated");
+        }
+        if (told <= BatchWriter.OUT_OF_ORDER
+                && batch.equals(sent.getLast())) { // a failover or a kill has lost an earlier batch
             epoch++;
             sequence = 0;
         }
-        final long expected = expected(batch, last, next);
         if ((answer >= 0 || isRefused) && answer != expected && !world.audit.hasGap && !world.roles.isRolledBack()) {
             world.fail(batch + " gets the answer " + answer + " instead of " + expected);
         }
@@ -57,7 +85,7 @@ final class Producer {
             }
         }
         if (latest == null) {
-            return batch.firstSequence() == 0 ? next : BatchWriter.UNKNOWN_PRODUCER;
+            return line.before(batch) == null ? next : BatchWriter.OUT_OF_ORDER;
         }
         if (batch.epoch() < latest.epoch()) {
             return BatchWriter.OLD_EPOCH;

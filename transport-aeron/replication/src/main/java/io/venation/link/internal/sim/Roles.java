@@ -116,7 +116,8 @@ final class Roles {
 
     /** The operator can have replaced the row meanwhile, or the arbiter can have lost it. */
     private boolean isRecorded(final Epoch epoch) {
-        return world.setAudit.isRecorded(epoch) || (world.arbiter != null && (world.setAudit.isWaived || world.arbiter.hasLostRecord()));
+        return world.setAudit.isRecorded(epoch)
+                || (world.arbiter != null && (world.setAudit.isWaived || world.arbiter.hasLostRecord()));
     }
 
     private void checkRole(final Host host, final SiteState state, final Reign reign) {

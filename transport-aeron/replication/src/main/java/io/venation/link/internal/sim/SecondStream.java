@@ -57,7 +57,9 @@ final class SecondStream {
         nextMs = world.soon(700);
         observe();
         final Host host = world.any(world.hosts);
-        if (host.holdings.reign != null && host.running(StreamProgram.class).isEmpty() && (host.holdings.isOriginal() || world.chance(20))) {
+        if (host.holdings.reign != null
+                && host.running(StreamProgram.class).isEmpty()
+                && (host.holdings.isOriginal() || world.chance(20))) {
             (idAt(host) == null && world.chance(90)
                             ? new StreamProgram.Create(world, host)
                             : new StreamProgram.Delete(world, host))

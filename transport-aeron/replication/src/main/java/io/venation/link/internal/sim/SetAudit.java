@@ -1,7 +1,7 @@
 package io.venation.link.internal.sim;
 
-import io.venation.journal.JournalGap;
 import io.venation.journal.JournalControl;
+import io.venation.journal.JournalGap;
 import io.venation.journal.internal.Epoch;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.peer.OwnSite;
@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** Checks that each member of the recorded set has each message that was acknowledged as in-sync, and that none is ever lost. */
@@ -77,6 +78,18 @@ final class SetAudit {
         }
         acknowledged.forEach(message -> check(row, message));
         original = next;
+        world.groupAudit.checkMembers();
+    }
+
+    /** Returns the sites of the recorded set, unless the operator has overruled it. */
+    List<Host> members() {
+        final Row row = world.arbiter == null || isWaived ? null : world.arbiter.row();
+        return row == null
+                ? List.of()
+                : row.members().stream()
+                        .map(this::ownerOf)
+                        .filter(Objects::nonNull)
+                        .toList();
     }
 
     private void check(final Row row, final Message message) {

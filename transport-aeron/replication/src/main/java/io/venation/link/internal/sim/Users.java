@@ -34,6 +34,12 @@ final class Users {
         if (world.holds && site.state.hold.isEmpty()) {
             hold(host);
         }
+        if (world.has(LinkFault.GROUPS)
+                && site.isOriginal()
+                && host.running(GroupProgram.class).isEmpty()
+                && world.chance(30)) {
+            new GroupProgram(world, host).start();
+        }
         final List<WriterProgram> writers = host.running(WriterProgram.class);
         if (!writers.isEmpty()
                 && world.nowMs() >= host.patientUntilMs
@@ -105,7 +111,8 @@ final class Users {
         }
         nextMs = world.nowMs() + CHECK_MS;
         // The retention can delete the start of the last message, before a new copy has been compared.
-        final boolean isOld = world.has(LinkFault.RETENTION) && world.nowMs() - writtenMs > (world.arbiter == null ? REWRITE_MS : REWRITE_MS / 4);
+        final boolean isOld = world.has(LinkFault.RETENTION)
+                && world.nowMs() - writtenMs > (world.arbiter == null ? REWRITE_MS : REWRITE_MS / 4);
         if (lastWriter != null && (!lastWriter.host.equals(original) || (isOld && lastWriter.result() != null))) {
             lastWriter.stop();
         }

@@ -37,6 +37,7 @@ final class World implements AutoCloseable {
     final ConsumerAudit consumerAudit = new ConsumerAudit(this);
 
     final SetAudit setAudit = new SetAudit(this);
+    final GroupAudit groupAudit = new GroupAudit(this);
     final SecondStream secondStream = new SecondStream(this);
 
     /** Null unless the services fail over by themselves. */

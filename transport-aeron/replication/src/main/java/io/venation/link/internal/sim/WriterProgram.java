@@ -1,6 +1,5 @@
 package io.venation.link.internal.sim;
 
-import io.venation.seal.ResultCode;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.Acknowledgement;
@@ -15,6 +14,7 @@ import io.venation.message.internal.BatchEntries;
 import io.venation.message.internal.MessageSender;
 import io.venation.message.internal.SendingThread;
 import io.venation.message.internal.StreamEnd;
+import io.venation.seal.ResultCode;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -89,7 +89,8 @@ final class WriterProgram extends Program {
                 () -> {}));
         writer.logTo(this::log);
         runningMs = world.nowMs();
-        batches = world.producers.isEmpty() ? null : new BatchWriter(directory, writer, env.clock());
+        batches = world.producers.isEmpty() ? null : new BatchWriter(directory, writer, env.clock(), null);
+        world.producers.forEach(Producer::reconnect);
         next = writer.recovered.number();
         last = world.messages.get(writer.recovered.position());
         log("continues at " + next + ", frame " + writer.journal.next());
@@ -174,7 +175,7 @@ final class WriterProgram extends Program {
             entries.begin(world.nowMs(), null, 0, -1, 0);
             entries.end(new UnsafeBuffer(drafts.getLast().content()), 0, length);
         }
-        final long answer = batches.append(batch, entries, drafts.getLast().id);
+        final long answer = batches.append(batch, producer.line.before(batch) != null, entries, drafts.getLast().id);
         producer.onAnswer(batch, answer, last, next);
         if (answer >= 0) {
             requests.add(new Request(answer, answer + batch.count(), false));

@@ -3,6 +3,7 @@ package io.venation.link.internal.sink;
 import io.venation.codec.link.BatchDecoder;
 import io.venation.codec.link.BeatDecoder;
 import io.venation.codec.link.ChainReplyDecoder;
+import io.venation.codec.link.ConsumerCheckDecoder;
 import io.venation.codec.link.ConsumerPositionDecoder;
 import io.venation.codec.link.ContentDecoder;
 import io.venation.codec.link.ContentKind;
@@ -247,7 +248,7 @@ final class SinkLane extends Lane {
                 heard();
                 beatTimeNs = beat.timeNs();
             }
-            case ConsumerPositionDecoder.TEMPLATE_ID -> {
+            case ConsumerPositionDecoder.TEMPLATE_ID, ConsumerCheckDecoder.TEMPLATE_ID -> {
                 if (follows()) {
                     consumers.onMessage(header, buffer, offset, source.mayPromote());
                 }
@@ -502,7 +503,11 @@ final class SinkLane extends Lane {
 
     @Override
     public boolean hasNews() {
-        return follows() && (reportedNext != takenEnd() || stream.pipeline().hasFailed() || mustAskForWatermark());
+        return follows()
+                && (reportedNext != takenEnd()
+                        || stream.pipeline().hasFailed()
+                        || mustAskForWatermark()
+                        || consumers.hasNews());
     }
 
     @Override

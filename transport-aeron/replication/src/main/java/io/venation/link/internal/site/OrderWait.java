@@ -9,6 +9,7 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamSettings;
 import io.venation.journal.internal.state.StateFiles;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.wire.LinkProtocol;
@@ -71,6 +72,12 @@ public final class OrderWait implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    /** Orders a new stream with settings. */
+    public OrderWait(final Path directory, final NanoClock clock, final StreamSettings settings) throws IOException {
+        this(directory, Order.CREATE, clock);
+        settings.plan(directory);
     }
 
     private void prepare() throws IOException {
@@ -149,12 +156,12 @@ public final class OrderWait implements AutoCloseable {
                 return null;
             }
             try (JournalControl created = JournalControl.open(directory)) {
-                if (created.isCopy()) {
-                    return "a peer has the stream already, so this site copies it";
-                }
                 final Members members = created.state().members;
-                return (members == null ? needsRecord : members.generation() == 0)
-                        ? null
+                if (members == null ? needsRecord : members.generation() == 0) {
+                    return null;
+                }
+                return created.isCopy()
+                        ? "a peer has the stream already, so this site copies it"
                         : "created the stream, and this site is its original";
             }
         }

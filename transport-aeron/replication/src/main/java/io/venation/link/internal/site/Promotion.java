@@ -195,8 +195,12 @@ public final class Promotion implements AutoCloseable {
                     directory,
                     "was promoted, but has handed over or been replaced since. See: venation link status " + directory);
         } else if (!state.request.answer().isEmpty()) {
-            throw new StoreException(directory, "is not promoted: " + state.request.answer()
- + (list == null ? "" : ". The list of the streams has moved here, so this stream is handed over as soon as possible"));
+            throw new StoreException(
+                    directory,
+                    "is not promoted: " + state.request.answer()
+                            + (list == null
+                                    ? ""
+                                    : ". The list of the streams has moved here, so this stream is handed over as soon as possible"));
         }
         return null;
     }

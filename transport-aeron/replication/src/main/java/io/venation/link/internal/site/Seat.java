@@ -9,6 +9,7 @@ import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
+import io.venation.link.internal.wire.PositionChecks;
 import io.venation.link.internal.wire.Report;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,8 +41,11 @@ final class Seat {
     private final Arbitration.Settings settings;
     private final MemberWatch watch;
 
-    /** By each awaited directory that is not recorded yet: the end of the frames that can have been acknowledged without it. */
-    private final Map<Long, Long> joining = new HashMap<>();
+    /** The end of the frames, and the ticket of the shared positions, that can have been acknowledged without a site. */
+    private record Debt(long end, long ticket) {}
+
+    /** By each awaited directory that is not recorded yet. */
+    private final Map<Long, Debt> joining = new HashMap<>();
 
     /** The directories that only an older row of this original names. It awaits them until it has removed that row. */
     private final Set<Long> restored = new HashSet<>();
@@ -332,7 +336,10 @@ final class Seat {
                     && !joining.containsKey(site)
                     && row.members().size() + joining.size() <= JournalControl.PEER_LIMIT) {
                 await(site);
-                joining.put(site, control.durable()); // after the write, because a writer reads in the opposite order
+                // after the write, because a writer reads in the opposite order
+                joining.put(
+                        site,
+                        new Debt(control.durable(), PositionChecks.of(control).ask()));
             }
         }
     }
@@ -414,8 +421,8 @@ final class Seat {
         final UUID epochId = row.epochId();
         joining.keySet().removeIf(site -> row.members().contains(site) || isSilent(site));
         final List<Long> members = new ArrayList<>(row.members());
-        joining.forEach((site, end) -> {
-            if (hasCaughtUp(site, end)) {
+        joining.forEach((site, debt) -> {
+            if (hasCaughtUp(site, debt)) {
                 members.add(site);
             }
         });
@@ -435,8 +442,9 @@ final class Seat {
                 List.copyOf(members));
     }
 
-    private boolean hasCaughtUp(final long site, final long end) {
-        return control.confirmedBy(site, row.epochId()) >= Math.max(end, row.position());
+    private boolean hasCaughtUp(final long site, final Debt debt) {
+        return control.confirmedBy(site, row.epochId()) >= Math.max(debt.end, row.position())
+                && PositionChecks.of(control).isConfirmedBy(debt.ticket, site, row.epochId());
     }
 
     /** Returns whether writers wait for a site that the row lacks, and that is not joining. Only a confirmed request ends that. */

@@ -52,6 +52,11 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
         /** Adds a stream that the owner has, if this site can get more streams. */
         default void add(final String name) throws IOException {}
 
+        /** Returns whether each stream that the site creates gets settings, and so takes records with keys and headers. */
+        default boolean hasTopics() {
+            return false;
+        }
+
         /** Returns the parent of all streams if they move together, and otherwise null. */
         default Path together() {
             return null;

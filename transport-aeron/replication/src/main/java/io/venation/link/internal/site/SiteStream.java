@@ -13,6 +13,7 @@ import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamSettings;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.source.SourceStream;
@@ -66,6 +67,7 @@ final class SiteStream implements AutoCloseable {
     private final Handover handover = new Handover(this);
     private final Succession succession = new Succession(this);
 
+    private final ConflictWatch conflicts = new ConflictWatch();
     private final Set<String> logged = new HashSet<>();
     /** The orders for which a command waits. */
     private final Set<Order> orders = EnumSet.noneOf(Order.class);
@@ -82,6 +84,7 @@ final class SiteStream implements AutoCloseable {
     /** Of the stream that this object has created, or null. */
     private UUID createdId;
 
+    private boolean mayHavePlan;
     private Report report;
     private Question question = Question.NONE;
     private SiteState decided;
@@ -203,6 +206,9 @@ final class SiteStream implements AutoCloseable {
             } else if (following.link() == null && isCreationWanted() && mayCreate()) {
                 final SegmentHeader header = Originals.newHeader(site.options.segmentFrames());
                 createdId = header.streamId();
+                if (site.options.directories().hasTopics() && !isList() && !StreamSettings.exist(directory)) {
+                    StreamSettings.NONE.plan(directory);
+                }
                 FrameJournal.create(directory, header, site.env.kernels(), site.env.epochClock(), false)
                         .close();
                 log("created the stream, because no peer has it");
@@ -280,8 +286,14 @@ final class SiteStream implements AutoCloseable {
             served = site.source.add(new SourceStream.Options(directory, retention(), site.options.log()), false);
             decided = served.control.state();
             log(role(decided));
+            mayHavePlan = true;
             identityNs = site.env.clock().nanoTime();
             seat = site.arbitration == null ? null : new Seat(this, site.arbitration.settings, identityNs);
+        }
+        if (served != null && mayHavePlan) {
+            StreamSettings.adoptPlan(
+                    directory, served.control, site.env.epochClock().time());
+            mayHavePlan = false;
         }
         if (served != null && (served.control.state().members == null) != (seat == null)) {
             served.control.update(state -> state.members = seat == null ? null : Members.NONE);
@@ -354,6 +366,7 @@ final class SiteStream implements AutoCloseable {
         handover.decide(heard, nowNs);
         succession.decide(heard, nowNs);
         final SiteState state = served.control.state();
+        conflicts.observe(served, state, site.env.epochClock().time());
         if (!role(state).equals(role(decided))) {
             log(role(state));
             logged.clear();

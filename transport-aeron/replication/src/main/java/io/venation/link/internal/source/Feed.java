@@ -3,6 +3,7 @@ package io.venation.link.internal.source;
 import io.venation.aeron.LineStatus;
 import io.venation.codec.link.BeatEncoder;
 import io.venation.codec.link.BooleanType;
+import io.venation.codec.link.ConsumerCheckDecoder;
 import io.venation.codec.link.ConsumerPositionDecoder;
 import io.venation.codec.link.DurableDecoder;
 import io.venation.codec.session.FailureCode;
@@ -16,6 +17,7 @@ import io.venation.link.internal.proof.HeadExchange;
 import io.venation.link.internal.wire.ConsumerExchange;
 import io.venation.link.internal.wire.Lane;
 import io.venation.link.internal.wire.LinkProtocol;
+import io.venation.link.internal.wire.PositionChecks;
 import io.venation.link.internal.wire.RepairExchange;
 import io.venation.link.internal.wire.StallWatch;
 import io.venation.receipt.ReceiptLayout;
@@ -102,6 +104,8 @@ final class Feed {
         }
         peer.entry().streaming(true);
         stream.add(this);
+        consumers.check(new PositionChecks.Sink(
+                peer.name, comparison.request.site().tag(), comparison.epochId, source.env.turns()::wake));
         if (stream.signer() != null) {
             heads = new HeadExchange(lane, stream.directory, control, stream.signer(), source.env.keys(), sinkDurable);
         }
@@ -119,7 +123,8 @@ final class Feed {
             case DurableDecoder.TEMPLATE_ID ->
                 onDurable(report.wrap(buffer, offset, header.blockLength(), header.version())
                         .next());
-            case ConsumerPositionDecoder.TEMPLATE_ID -> consumers.onMessage(header, buffer, offset, peer.mayPromote());
+            case ConsumerPositionDecoder.TEMPLATE_ID, ConsumerCheckDecoder.TEMPLATE_ID ->
+                consumers.onMessage(header, buffer, offset, peer.mayPromote());
             default -> {
                 return heads != null && heads.onMessage(header, buffer, offset);
             }
@@ -170,7 +175,7 @@ final class Feed {
     }
 
     boolean hasNews() {
-        return isBeatDue || watermark.isDue() || hasFrames();
+        return isBeatDue || watermark.isDue() || hasFrames() || consumers.hasNews();
     }
 
     private boolean hasFrames() {

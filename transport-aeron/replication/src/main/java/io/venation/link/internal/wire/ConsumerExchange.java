@@ -1,5 +1,7 @@
 package io.venation.link.internal.wire;
 
+import io.venation.codec.link.ConsumerCheckDecoder;
+import io.venation.codec.link.ConsumerCheckEncoder;
 import io.venation.codec.link.ConsumerPositionDecoder;
 import io.venation.codec.link.ConsumerPositionEncoder;
 import io.venation.codec.session.MessageHeaderDecoder;
@@ -11,26 +13,25 @@ import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SharedPosition;
 import io.venation.link.internal.Environment;
-import io.venation.link.internal.Worker;
 import io.venation.session.ControlText;
 import io.venation.session.ControlWriter;
-import io.venation.store.StoreException;
+import io.venation.session.SessionException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
  * Exchanges the positions of the shared consumers in a streaming lane. Each end sends all its positions, and then each change. A worker
- * merges the received ones into the files, so that frames do not wait for this fsync.
+ * stores the received ones, so that frames do not wait for this fsync. For each ticket of the {@link PositionChecks}, the source sends a check
+ * after its positions, and the sink returns it when they are durable.
  *
  * <p>One thread: that of the session. Allocates nothing while no position changes.
  */
@@ -48,17 +49,24 @@ public final class ConsumerExchange implements AutoCloseable {
     private final Lane lane;
     private final Environment env;
     private final JournalControl control;
-    private final UUID streamId;
     private final Consumer<String> log;
+    private final PositionStore store;
     private final Map<String, SharedPosition> sent = new HashMap<>();
     private final SequencedMap<String, SharedPosition> unsent = new LinkedHashMap<>();
 
-    /** The worker removes a position when it is stored. */
-    private final Map<String, SharedPosition> unstored = new ConcurrentHashMap<>();
+    /** Both are null at a sink. */
+    private PositionChecks checks;
 
-    /** Null while no positions arrive. */
-    private Worker worker;
+    private PositionChecks.Sink sink;
 
+    /** At a source: the last ticket for which it has read the files. At a sink: the last one that it has received. */
+    private long takenTicket;
+
+    /** The positions of this ticket are read at a source, or stored at a sink. So it is the next one to send. */
+    private volatile long readyTicket;
+
+    private long sentTicket;
+    private long triedTicket;
     private volatile boolean isStoring;
     private volatile IOException failure;
     private boolean hasReported;
@@ -77,17 +85,30 @@ public final class ConsumerExchange implements AutoCloseable {
         this.env = env;
         this.control = control;
         this.log = log;
-        streamId = control.header().streamId();
+        store = new PositionStore(sender, control.header().streamId());
         lookedNs = env.clock().nanoTime() - LOOK_NS;
     }
 
-    /** Takes a position of the peer. Without the permission to promote, only a source can pass on one, and only that of the original. */
+    /** Lets a source check its sink from now on. */
+    public void check(final PositionChecks.Sink peer) {
+        sink = peer;
+        checks = PositionChecks.of(control);
+        checks.add(sink);
+    }
+
+    /** Takes a position or a check. Without the permission to promote, only a source can pass on a position, and only that of the original. */
     public void onMessage(
             final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset, final boolean isPermitted) {
+        if (header.templateId() == ConsumerCheckDecoder.TEMPLATE_ID) {
+            onCheck(new ConsumerCheckDecoder()
+                    .wrap(buffer, offset, header.blockLength(), header.version())
+                    .ticket());
+            return;
+        }
         final ConsumerPositionDecoder message =
                 new ConsumerPositionDecoder().wrap(buffer, offset, header.blockLength(), header.version());
         final String name = LinkProtocol.text(message.nameLength(), message::getName);
-        if (!Consumers.isName(name)) {
+        if (!isExchanged(name)) {
             throw LinkProtocol.violation("the name of a consumer is malformed");
         }
         final SharedPosition position;
@@ -103,23 +124,45 @@ public final class ConsumerExchange implements AutoCloseable {
                 || (sender != Sender.SINK && !lane.dialect().hasIdentities());
         if ((isPermitted || (sender != Sender.SINK && isFromOriginal))
                 && position.epochId().equals(control.state().epoch().id())
-                && !position.equals(sent.get(name))
-                && (unstored.size() < SharedFile.CONSUMER_LIMIT || unstored.containsKey(name))) {
-            unstored.put(
-                    name,
-                    position.via(
-                            isFromOriginal, isPermitted && position.origin().isPermitted()));
+                && (sender != Sender.SINK || !position.equals(sent.get(name)))
+                && !store.add(
+                        name,
+                        position.via(
+                                isFromOriginal, isPermitted && position.origin().isPermitted()))
+                && sender != Sender.SINK) {
+            throw new SessionException("too many positions of consumers wait for the disk");
         }
+    }
+
+    private boolean isExchanged(final String name) {
+        return Consumers.isName(name) || (lane.dialect().hasIdentities() && Consumers.isReserved(name));
+    }
+
+    private void onCheck(final long ticket) {
+        if (sender != Sender.SINK) {
+            takenTicket = ticket;
+        } else if (sink == null || ticket > sentTicket) {
+            throw LinkProtocol.violation("the sink returns a check that was not sent");
+        } else {
+            sink.confirmed = ticket;
+        }
+    }
+
+    /** Returns whether a check needs a turn. */
+    public boolean hasNews() {
+        return readyTicket != sentTicket || isCheckDue();
+    }
+
+    private boolean isCheckDue() {
+        return triedTicket != (checks == null ? takenTicket : checks.lastTicket()) && (checks != null || !isStoring);
     }
 
     /** Sends and stores the changed positions, and returns the work done. */
     public int doWork() {
         final long nowNs = env.clock().nanoTime();
-        if (nowNs - lookedNs >= LOOK_NS && lane.dialect().hasEpochs()) {
+        if (nowNs - lookedNs >= LOOK_NS || isCheckDue()) {
             lookedNs = nowNs;
-            readChanges();
-            requestStore();
-            reportFailure();
+            look();
         }
         int work = 0;
         for (; !unsent.isEmpty() && lane.canSend(); work++) {
@@ -132,7 +175,38 @@ public final class ConsumerExchange implements AutoCloseable {
             lane.send();
             sent.put(next.getKey(), next.getValue());
         }
-        return work;
+        return unsent.isEmpty() && readyTicket != sentTicket ? work + sendCheck() : work;
+    }
+
+    private void look() {
+        if (checks != null) {
+            takenTicket = checks.lastTicket(); // before the files
+            triedTicket = takenTicket;
+            mustRead |= takenTicket != readyTicket;
+        }
+        if (lane.dialect().hasEpochs()) {
+            readChanges();
+            requestStore();
+            reportFailure();
+        }
+        if (checks != null && !(mustRead && lane.dialect().hasEpochs())) {
+            readyTicket = takenTicket;
+        }
+    }
+
+    /** An earlier release returns no check. It must not stop the commits, and the status warns of it. */
+    private int sendCheck() {
+        final long ticket = readyTicket;
+        if (!lane.dialect().hasIdentities()) {
+            sink.confirmed = ticket;
+        } else if (lane.canSend()) {
+            lane.begin(new ConsumerCheckEncoder()).ticket(ticket);
+            lane.send();
+        } else {
+            return 0;
+        }
+        sentTicket = ticket;
+        return 1;
     }
 
     private void readChanges() {
@@ -143,7 +217,9 @@ public final class ConsumerExchange implements AutoCloseable {
         readChanges = changes;
         mustRead = false;
         try {
-            Consumers.names(lane.directory()).forEach(this::read);
+            final List<String> names = Consumers.names(lane.directory(), this::isExchanged);
+            sent.keySet().retainAll(Set.copyOf(names));
+            names.forEach(this::read);
         } catch (final IOException e) {
             onReadFailure(e);
         }
@@ -173,62 +249,26 @@ public final class ConsumerExchange implements AutoCloseable {
     }
 
     private void requestStore() {
-        if (isStoring) {
+        final boolean answers = sender != Sender.SINK;
+        if (isStoring || (store.isEmpty() && (!answers || takenTicket == readyTicket))) {
             return;
-        }
-        if (unstored.isEmpty()) {
-            CloseHelper.close(worker);
-            worker = null;
-            return;
-        }
-        if (worker == null) {
-            worker = env.workers().apply("link-consumers");
         }
         isStoring = true;
+        triedTicket = takenTicket;
+        final long ticket = takenTicket;
         final Path directory = lane.directory();
-        worker.execute(() -> storeAll(directory));
-    }
-
-    /** Runs in the worker. The lane's thread can close its own control file at any time. */
-    private void storeAll(final Path directory) {
-        try (JournalControl own = JournalControl.open(directory)) {
-            if (own.header().streamId().equals(streamId)) {
-                unstored.forEach(
-                        (name, position) -> store(new SharedFile(directory, own, name), own.isCopy(), name, position));
+        lane.storer().execute(() -> {
+            try {
+                if (store.storeAll(directory) && answers) {
+                    readyTicket = ticket;
+                }
+            } catch (final IOException e) {
+                failure = e;
+            } finally {
+                isStoring = false;
+                env.turns().wake();
             }
-        } catch (final IOException e) {
-            failure = e;
-        } finally {
-            isStoring = false;
-        }
-    }
-
-    private void store(final SharedFile file, final boolean isCopy, final String name, final SharedPosition position) {
-        try {
-            // An original takes a position that is not permitted only in place of a damaged one.
-            final boolean isIgnored =
-                    !isCopy && !position.origin().isPermitted() && (!file.exists() || file.read() != null);
-            if (isIgnored
-                    || file.update(position, false, UUID::randomUUID, (stored, offered, _) -> merge(stored, offered))
-                            != null) {
-                unstored.remove(name, position);
-            }
-        } catch (final StoreException e) { // another attempt would fail too
-            unstored.remove(name, position);
-            failure = e;
-        } catch (final IOException e) {
-            failure = e;
-        }
-    }
-
-    /** A copy that may become the original drops what has come through other sites, when the original itself sends a position. */
-    private SharedPosition merge(final SharedPosition stored, final SharedPosition offered) {
-        return stored == null
-                        || (sender == Sender.ORIGINAL
-                                && offered.origin().isPermitted()
-                                && !stored.origin().isPermitted())
-                ? offered
-                : stored.merge(offered);
+        });
     }
 
     private void reportFailure() {
@@ -241,7 +281,9 @@ public final class ConsumerExchange implements AutoCloseable {
     /** Drops the positions that are not stored yet. The next lane gets them again. */
     @Override
     public void close() {
-        CloseHelper.close(worker);
-        worker = null;
+        store.close();
+        if (checks != null) {
+            checks.remove(sink);
+        }
     }
 }

@@ -3,8 +3,8 @@ package io.venation.link.internal.wire;
 import io.venation.codec.link.BeatDecoder;
 import io.venation.codec.link.BooleanType;
 import io.venation.codec.link.ChainReplyDecoder;
+import io.venation.codec.link.ConsumerCheckDecoder;
 import io.venation.codec.link.ConsumerPositionDecoder;
-import io.venation.codec.link.FetchPartDecoder;
 import io.venation.codec.link.FollowReplyDecoder;
 import io.venation.codec.link.FollowRequestDecoder;
 import io.venation.codec.link.SignedHeadDecoder;
@@ -27,8 +27,8 @@ public enum Dialect {
     LANES(2, ChainReplyDecoder.TEMPLATE_ID),
     /** Release 0.2.0 adds epochs, reports and shared consumers. */
     EPOCHS(3, ConsumerPositionDecoder.TEMPLATE_ID),
-    /** This release adds {@link SiteFacts}, and the questions and fetches of a promotion. */
-    IDENTITIES(4, FetchPartDecoder.TEMPLATE_ID);
+    /** This release adds {@link SiteFacts}, the questions and fetches of a promotion, and the check of shared positions. */
+    IDENTITIES(4, ConsumerCheckDecoder.TEMPLATE_ID);
 
     private static final Dialect[] ALL = values();
 

@@ -1,6 +1,7 @@
 package io.venation.link.internal.wire;
 
 import io.venation.codec.session.MessageHeaderDecoder;
+import io.venation.link.internal.Worker;
 import io.venation.session.SessionException;
 import io.venation.session.SessionHandler;
 import java.io.IOException;
@@ -51,6 +52,11 @@ public abstract class Lane {
 
     public final void send() {
         link.send();
+    }
+
+    /** See {@link LinkSession#storer}. */
+    Worker storer() {
+        return link.storer();
     }
 
     /** Returns the directory of the journal, for errors; null if the lane has none. */

@@ -15,6 +15,7 @@ import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.frame.PrintableText;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.FileErrors;
+import io.venation.link.internal.Worker;
 import io.venation.session.SessionException;
 import io.venation.session.SessionHandler;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 
@@ -61,6 +63,7 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
     private int scanIndex;
     private long idleTurnNs;
     private boolean hasEndedLanes;
+    private Worker storer;
 
     public LinkSession(final Environment env) {
         this.env = env;
@@ -84,6 +87,12 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
 
     public final Dialect dialect() {
         return Dialect.of(channel().version());
+    }
+
+    /** Returns the worker that stores the shared positions of all lanes. */
+    Worker storer() {
+        storer = storer == null ? env.workers().apply("link-consumers") : storer;
+        return storer;
     }
 
     /** Returns the id of the latest lane, or -1. */
@@ -295,5 +304,6 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
                 lane.onEnd(failure);
             }
         }
+        CloseHelper.close(storer);
     }
 }

@@ -2,6 +2,7 @@ package io.venation.link.internal.write;
 
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.StreamSettings;
 import io.venation.link.Compression;
 import io.venation.link.internal.ZstdCodec;
 import io.venation.link.internal.read.MessageSearch;
@@ -34,7 +35,8 @@ record BlockChoice(int level, boolean isChanged) {
             throws IOException {
         final BlockChoice last = new BlockChoice(search.lastLevel(), false);
         final BlockChoice choice;
-        if (hasBatches && last.level == MessageSearch.NO_BLOCKS) {
+        final boolean isNewTopic = !control.isContentDecided() && StreamSettings.exist(directory);
+        if ((hasBatches || isNewTopic) && last.level == MessageSearch.NO_BLOCKS) {
             choice = new BlockChoice(
                     Objects.requireNonNullElse(wanted, Compression.ZSTD).level(), true);
         } else {

@@ -9,6 +9,7 @@ import io.venation.journal.StreamContent;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.Refusals;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamSettings;
 import io.venation.link.Acknowledgement;
 import io.venation.link.internal.peer.OwnSite;
 import io.venation.receipt.Suite;
@@ -61,6 +62,13 @@ public final class Originals {
             throws IOException {
         final FrameJournal journal = open(directory, kernels, clock);
         try {
+            if (content == StreamContent.BYTES
+                    && !journal.control().isContentDecided()
+                    && StreamSettings.exist(directory)) {
+                throw new StoreException(
+                        directory,
+                        "is a topic of Kafka's clients, so it needs messages. Write with --lines or --framed");
+            }
             journal.declare(content);
             requireOwnMembers(directory, journal.control());
             journal.control().peers().stream()

@@ -22,7 +22,7 @@ public final class WriterThreads implements AutoCloseable {
     public final SendingThread writing;
 
     private final ErrorHandler errorHandler;
-    private final WakingThread committing = new WakingThread("venation-link-commit", this::run);
+    private final WakingThread committing;
     private final ControlSignal.Listener listener = this::onChange;
     private JournalWriter writer;
     private Runnable afterCommit;
@@ -33,8 +33,14 @@ public final class WriterThreads implements AutoCloseable {
 
     /** Prepares two daemon threads. They pass each unexpected error to the handler, and the commit thread ends after one. */
     public WriterThreads(final ErrorHandler errorHandler) {
+        this(errorHandler, false);
+    }
+
+    /** Prepares threads that can be {@linkplain WakingThread shared} with many other writers. */
+    public WriterThreads(final ErrorHandler errorHandler, final boolean isShared) {
         this.errorHandler = errorHandler;
-        writing = new SendingThread("venation-link-write", errorHandler);
+        committing = new WakingThread("venation-link-commit", this::run, isShared);
+        writing = new SendingThread("venation-link-write", errorHandler, false, isShared);
     }
 
     /** Starts to commit, and runs an action after each turn. */

@@ -6,7 +6,9 @@ import io.venation.kafka.internal.KafkaEndpoint;
 import io.venation.kafka.internal.KafkaOptions;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
+import io.venation.link.Failover;
 import io.venation.link.LinkSite;
+import io.venation.link.internal.write.Originals;
 import io.venation.security.internal.PemFiles;
 import java.io.IOException;
 import java.net.BindException;
@@ -33,7 +35,7 @@ final class KafkaOption {
             paramLabel = "HOST:PORT",
             converter = HostPort.Converter.class,
             description =
-                    "Serve Kafka's clients at this address. Each stream is a topic with one partition. Outside loopback, this needs"
+                    "Serve Kafka's clients at this address. Each stream is a partition. With --all-in, clients can create topics. Outside loopback, this needs"
                             + " --kafka-cert and --kafka-users.")
     private HostPort address;
 
@@ -63,7 +65,7 @@ final class KafkaOption {
             names = "--kafka-users",
             paramLabel = "FILE",
             description =
-                    "Require a login with SASL/PLAIN. Each line has a name, a password, and permissions such as read:orders,write:orders.")
+                    "Require a login with SASL/PLAIN. Each line has a name, a password, and permissions such as read:orders,write:orders,manage:*.")
     private Path users;
 
     @Option(
@@ -89,8 +91,17 @@ final class KafkaOption {
                     "Compression of the records of Kafka's producers in the journal (default: as before; zstd for a new or converted stream).")
     private Compression compression;
 
-    /** Checks the options, and reads their files. Returns null without {@code --kafka}. */
-    KafkaOptions options(final LinkSite.Directories directories, final boolean hasPeers, final Consumer<String> log)
+    boolean isGiven() {
+        return address != null;
+    }
+
+    /** Checks the options, and reads their files. Returns null without {@code --kafka}. The failover can be null. */
+    KafkaOptions options(
+            final SiteDirectories directories,
+            final LinkSite.Options site,
+            final int peerCount,
+            final Failover failover,
+            final Consumer<String> log)
             throws IOException {
         if (address == null) {
             require(
@@ -114,6 +125,8 @@ final class KafkaOption {
         final HostPort named = advertised == null && host.isAnyLocalAddress()
                 ? new HostPort(LinkSinkCommand.hostName(), address.port(), null)
                 : Objects.requireNonNullElse(advertised, address);
+        final Acknowledgement level = Objects.requireNonNullElse(
+                acknowledgement, peerCount > 0 ? Acknowledgement.IN_SYNC : new Acknowledgement.Durable());
         return new KafkaOptions(
                 new InetSocketAddress(host, address.port()),
                 InetSocketAddress.createUnresolved(named.host(), named.port()),
@@ -122,12 +135,23 @@ final class KafkaOption {
                         : PemFiles.serverContext(certificate, Objects.requireNonNullElse(key, certificate)),
                 users == null ? null : new KafkaUsers(users, SystemNanoClock.INSTANCE, log),
                 directories,
-                new KafkaOptions.Writing(
-                        Objects.requireNonNullElse(
-                                acknowledgement, hasPeers ? Acknowledgement.IN_SYNC : new Acknowledgement.Durable()),
-                        compression,
-                        converts),
+                new KafkaOptions.Layout(
+                        directories.parent(),
+                        peerCount == 0 || failover != null || directories.together() != null,
+                        directories.parent() != null && site.creates(),
+                        1 + peerCount,
+                        safeCount(level, failover),
+                        site.retention()),
+                new KafkaOptions.Writing(level, compression, converts),
                 log);
+    }
+
+    private static int safeCount(final Acknowledgement level, final Failover failover) {
+        final int counted = 1 + Originals.siteCount(level);
+        if (failover == null || !(level instanceof Acknowledgement.Replicated)) {
+            return counted;
+        }
+        return Math.max(failover.minInSync(), level.equals(Acknowledgement.IN_SYNC) ? 1 : counted);
     }
 
     private void require(final boolean holds, final String problem) {

@@ -21,7 +21,7 @@ import org.agrona.concurrent.NanoClock;
 /** Reads the file of {@code --kafka-users}, and reads it again every second while clients are active. Any thread. */
 final class KafkaUsers implements KafkaOptions.Users {
     private static final long READ_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final Pattern PERMISSION = Pattern.compile("(read|write):[^:]+");
+    private static final Pattern PERMISSION = Pattern.compile("(read|write|manage):[^:]+");
 
     private final Path file;
     private final NanoClock clock;
@@ -89,7 +89,7 @@ final class KafkaUsers implements KafkaOptions.Users {
         if (permissions.isEmpty() || !permissions.stream().allMatch(PERMISSION.asMatchPredicate())) {
             throw new CommandFailure(
                     line.problem(
-                            "must have a name, a password without spaces, and permissions such as read:orders,write:orders or read:*"));
+                            "must have a name, a password without spaces, and permissions such as read:orders,write:orders,manage:orders or read:*"));
         }
         if (words[0].matches("[\"'].*") || words[1].matches("[\"'].*[\"']")) {
             throw new CommandFailure(

@@ -218,14 +218,16 @@ public final class LinkRunCommand extends StorageCommand {
                             .of(address.node()));
         }
         final SessionEndpoint endpoint = listen.toListen();
-        final SiteDirectories streams = new SiteDirectories(directories, parent, isTogether ? parent : null);
+        final SiteDirectories streams =
+                new SiteDirectories(directories, parent, isTogether ? parent : null, kafka.isGiven());
         final List<Path> first = streams.list();
         final String ownName = name != null
                 ? name
                 : endpoint.address().getAddress().isAnyLocalAddress()
                         ? LinkSinkCommand.hostName() + ":" + listen.port()
                         : listen.text();
-        final KafkaOptions kafkaOptions = kafka.options(streams, !peers.isEmpty(), console()::error);
+        final LinkSite.Options options = new LinkSite.Options(streams, creates, rewinds, restarts, keep.retention());
+        final KafkaOptions kafkaOptions = kafka.options(streams, options, peers.size(), failover, console()::error);
         Signals.defer();
         try (EmbeddedDriver driver = EmbeddedDriver.launch(line.options(), EmbeddedDriver.LOCAL_SILENCE_NS);
                 NodeConnections nodes = network.connections(driver, keys);
@@ -234,7 +236,7 @@ public final class LinkRunCommand extends StorageCommand {
                         SessionContext.of(driver.aeron(), kernels(), nodes).counted(),
                         new LinkSite.Network(
                                 ownName, endpoint, sources, mtu.bytes(), driver::lineStatus, console()::error),
-                        new LinkSite.Options(streams, creates, rewinds, restarts, keep.retention()),
+                        options,
                         failover);
                 KafkaEndpoint _ = kafka.open(kafkaOptions)) {
             return ServeRunner.run(

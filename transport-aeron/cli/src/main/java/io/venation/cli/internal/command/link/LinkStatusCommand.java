@@ -8,12 +8,14 @@ import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.LinkStatusText;
 import io.venation.cli.internal.text.PathText;
 import io.venation.cli.internal.text.StatusJson;
+import io.venation.frame.PrintableText;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalGap;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.StreamContent;
+import io.venation.journal.internal.StreamSettings;
 import io.venation.link.Compression;
 import io.venation.link.ConsumerStatus;
 import io.venation.link.GapNote;
@@ -113,6 +115,7 @@ public final class LinkStatusCommand extends StorageCommand {
                                 compression.level() == 0 ? "" : ", compressed with " + compression));
             }
         }
+        printSettings(StreamSettings.read(directory, control));
         for (final JournalGap gap : JournalGap.list(directory)) {
             console().line(LinkStatusText.gapText(gap));
         }
@@ -121,6 +124,19 @@ public final class LinkStatusCommand extends StorageCommand {
         printSites(status, control.content() == StreamContent.MESSAGES, nowMs);
         printConsumers(control, nowMs);
         status.warnings().forEach(warning -> console().line("warning: " + warning));
+    }
+
+    private void printSettings(final StreamSettings settings) {
+        if (settings != null && !settings.values().isEmpty()) {
+            console()
+                    .line("settings of the topic: "
+                            + PrintableText.of(settings.text().strip().replace("\n", ", ")));
+        }
+        if (settings != null && settings.keepsAll()) {
+            console()
+                    .line(
+                            "the topic asks for compaction, so the stream keeps all records and grows, whatever --keep says");
+        }
     }
 
     private static String headline(final StreamStatus status, final long nowMs) {

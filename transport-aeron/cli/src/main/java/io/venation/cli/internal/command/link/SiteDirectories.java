@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  * @param parent the value of {@code --all-in}, or null.
  * @param together the same with {@code --together}, otherwise null.
  */
-record SiteDirectories(List<Path> named, Path parent, Path together) implements LinkSite.Directories {
+record SiteDirectories(List<Path> named, Path parent, Path together, boolean hasTopics)
+        implements LinkSite.Directories {
     @Override
     public List<Path> list() throws IOException {
         return parent == null

@@ -15,11 +15,29 @@ import java.util.Set;
 record DiskAttributes(
         Object fileKey, boolean isDirectory, long size, FileTime lastModifiedTime, Set<PosixFilePermission> permissions)
         implements PosixFileAttributes {
+    /** Differs between disks, as a device does. Its hash and its text repeat in each run. */
+    private record Key(Node node) {
+        @Override
+        public boolean equals(final Object other) {
+            return other instanceof final Key key && node.equals(key.node);
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(node.number);
+        }
+
+        @Override
+        public String toString() {
+            return Long.toString(node.number);
+        }
+    }
+
     static DiskAttributes of(final Node node) {
         final Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
         permissions.addAll(node.permissions);
         return new DiskAttributes(
-                node.number,
+                new Key(node),
                 node instanceof Directory,
                 sizeOf(node),
                 FileTime.fromMillis(node.modifiedMs),

@@ -252,7 +252,7 @@ final class DiskProvider extends FileSystemProvider {
         final DiskAttributes attributes = DiskAttributes.of(node(path));
         return switch (name) {
             case "unix:mode" -> Map.of("mode", attributes.mode());
-            case "unix:ino" -> Map.of("ino", attributes.fileKey());
+            case "unix:ino" -> Map.of("ino", Long.valueOf(attributes.fileKey().toString()));
             case "unix:dev" -> Map.of("dev", 1L);
             default -> throw new UnsupportedOperationException(name);
         };

@@ -1,0 +1,225 @@
+package io.venation.kafka.internal;
+
+import io.venation.internal.Loops;
+import io.venation.journal.internal.StreamSettings;
+import io.venation.link.internal.wire.LinkProtocol;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Creates and deletes topics, and adds partitions. Partition 0 is created last and deleted first, so a kill leaves no topic with too few
+ * partitions. Any thread.
+ */
+final class TopicCatalog implements AutoCloseable {
+    /** A deletion adds nine characters to the name of a directory, and a partition four. */
+    private static final Pattern NAME = Pattern.compile("[\\w-][\\w.-]{0,239}");
+
+    /** Topics that are being created for requests of their metadata. */
+    private static final int MISSING_LIMIT = 64;
+
+    private final KafkaOptions options;
+    private final Topics topics;
+    private final StreamOrders orders;
+    private final Commits commits;
+    private final Events events;
+
+    /** By each topic that is being changed: how many streams that can add. */
+    private final Map<String, Integer> changing = new HashMap<>();
+
+    private final Set<String> missing = ConcurrentHashMap.newKeySet();
+    private final Thread creator = KafkaEndpoint.thread("create", Loops.lasting(this::createMissing));
+    private volatile boolean isClosed;
+
+    /** A topic to create, or to give further partitions. */
+    record Plan(String name, int partitionCount, StreamSettings settings) {}
+
+    TopicCatalog(final KafkaOptions options, final Topics topics, final Commits commits, final Events events) {
+        this.options = options;
+        this.topics = topics;
+        this.commits = commits;
+        this.events = events;
+        orders = new StreamOrders(topics, () -> isClosed);
+    }
+
+    void start() {
+        if (options.layout().createsMissing()) {
+            creator.start();
+        }
+    }
+
+    /** Throws the error for the client, if a topic cannot get a number of partitions. */
+    void check(final String name, final int partitionCount) {
+        final KafkaOptions.Layout layout = options.layout();
+        if (!NAME.matcher(name).matches()) {
+            throw Errors.INVALID_TOPIC_EXCEPTION.exception(
+                    "a name must have 1 to 240 of the characters A-Z a-z 0-9 . _ -, and must not begin with a dot");
+        }
+        if (layout.parent() == null) {
+            throw Errors.POLICY_VIOLATION.exception("the site needs --all-in to add a stream");
+        }
+        if (partitionCount < 1 || partitionCount > Topics.PARTITION_LIMIT) {
+            throw Errors.INVALID_PARTITIONS.exception(
+                    "a topic can have 1 to " + Topics.PARTITION_LIMIT + " partitions");
+        }
+        if (partitionCount > 1 && !layout.hasOneLeader()) {
+            throw Errors.INVALID_PARTITIONS.exception("several partitions need --together or --arbiter at all sites");
+        }
+    }
+
+    /** Reserves a topic until {@link #release}, or throws the error for the client. */
+    synchronized void claim(final String name, final int streamCount) {
+        if (changing.containsKey(name)) {
+            throw (streamCount > 0 && topics.partitionCount(name) == 0
+                            ? Errors.TOPIC_ALREADY_EXISTS
+                            : Errors.REASSIGNMENT_IN_PROGRESS)
+                    .exception("another request is changing the topic");
+        }
+        final int reserved = changing.values().stream().reduce(0, Integer::sum);
+        // One stream can be the list of the others.
+        if (streamCount > 0 && topics.streamCount() + reserved + streamCount >= LinkProtocol.STREAM_LIMIT) {
+            throw Errors.POLICY_VIOLATION.exception(
+                    "a site can have " + (LinkProtocol.STREAM_LIMIT - 1) + " partitions");
+        }
+        changing.put(name, streamCount);
+    }
+
+    synchronized void release(final String name) {
+        changing.remove(name);
+    }
+
+    /** Throws at a copy, if one site leads all streams. */
+    void requireLeader() {
+        if (options.layout().hasOneLeader()
+                && options.layout().siteCount() > 1
+                && topics.all().values().stream()
+                        .map(topic -> topic.control.state().role().leads())
+                        .reduce(Boolean::logicalOr)
+                        .equals(Optional.of(false))) {
+            throw Errors.NOT_CONTROLLER.exception("this site is a copy");
+        }
+    }
+
+    private Path directory(final String name, final int partition) {
+        return options.layout().parent().resolve(Topics.streamName(name, partition));
+    }
+
+    /** Creates the partitions that some claimed topics lack, or throws the error for the client. */
+    void create(final List<Plan> plans, final Client client) {
+        final List<Path> remains = new ArrayList<>();
+        final Map<Path, StreamSettings> further = new LinkedHashMap<>();
+        final Map<Path, StreamSettings> first = new LinkedHashMap<>();
+        for (final Plan plan : plans) {
+            final int count = topics.partitionCount(plan.name);
+            if (count == 0) {
+                remains.addAll(topics.furtherPartitions(plan.name));
+                first.put(directory(plan.name, 0), plan.settings);
+            }
+            for (int partition = Math.max(1, count); partition < plan.partitionCount; partition++) {
+                further.put(directory(plan.name, partition), plan.settings);
+            }
+        }
+        try {
+            orders.delete(remains);
+            orders.create(further);
+            orders.create(first);
+        } catch (final IOException e) {
+            throw failure(e);
+        }
+        if (options.layout().hasOneLeader()) { // otherwise the operator still has to add the stream at the other sites
+            for (final Plan plan : plans) {
+                commits.changeSettings(partitions(plan.name), UnaryOperator.identity(), client);
+            }
+        }
+    }
+
+    /** Returns all partitions of a topic, or throws the error for the client. */
+    List<Topic> partitions(final String name) {
+        return IntStream.range(0, Math.max(1, topics.partitionCount(name)))
+                .mapToObj(partition -> topics.find(name, partition, true))
+                .toList();
+    }
+
+    /** Throws the error for the client, if a topic cannot be deleted. */
+    void checkDeletion(final String name) {
+        if (topics.partitionCount(name) == 0) {
+            throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception();
+        }
+        if (!options.layout().hasOneLeader()
+                || options.directories().isRequired(topics.find(name, 0, true).directory)) {
+            throw Errors.POLICY_VIOLATION.exception(
+                    "only a topic in the directory of --all-in can be deleted, and several sites need --together or --arbiter");
+        }
+    }
+
+    /** Deletes some claimed topics, or throws the error for the client. */
+    void delete(final List<String> names) {
+        try {
+            orders.delete(names.stream().map(name -> directory(name, 0)).toList());
+            orders.delete(names.stream()
+                    .flatMap(name -> topics.furtherPartitions(name).stream())
+                    .toList());
+        } catch (final IOException e) {
+            throw failure(e);
+        }
+    }
+
+    private ApiException failure(final IOException cause) {
+        events.report(cause.getMessage());
+        return Errors.REQUEST_TIMED_OUT.exception("the change has not finished. The log of the site has the cause");
+    }
+
+    /** Begins to create a topic that a client has asked for, if the site does that. Throws if the name is invalid. */
+    void onMissing(final String name, final Client client) {
+        if (options.layout().createsMissing() && client.mayManage(name) && missing.size() < MISSING_LIMIT) {
+            check(name, 1);
+            missing.add(name);
+            LockSupport.unpark(creator);
+        }
+    }
+
+    private void createMissing() {
+        while (!isClosed) {
+            final List<String> names = List.copyOf(missing);
+            final List<Plan> plans = new ArrayList<>();
+            try {
+                for (final String name : names) {
+                    if (topics.partitionCount(name) == 0) {
+                        requireLeader();
+                        claim(name, 1);
+                        plans.add(new Plan(name, 1, StreamSettings.NONE));
+                    }
+                }
+                create(plans, new Client(null));
+            } catch (final ApiException e) {
+                events.report("a missing topic is not created: " + e.getMessage());
+            } finally {
+                plans.forEach(plan -> release(plan.name));
+                names.forEach(missing::remove);
+            }
+            if (missing.isEmpty() && !isClosed) {
+                LockSupport.park();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        LockSupport.unpark(creator);
+        KafkaEndpoint.join(creator);
+    }
+}
