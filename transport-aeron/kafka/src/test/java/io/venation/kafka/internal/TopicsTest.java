@@ -4,20 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.MemoryFolder;
-import io.venation.SmallProfile;
-import io.venation.aeron.FreePort;
-import io.venation.aeron.LatticePlane;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.link.Acknowledgement;
-import io.venation.link.LinkEnd;
 import io.venation.link.LinkMessageWriter;
-import io.venation.link.LinkSite;
-import io.venation.link.internal.JournalSearch;
-import io.venation.security.KeyDirectory;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,8 +17,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import org.agrona.CloseHelper;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
@@ -44,63 +33,14 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Manages the topics of a running site with Kafka's admin client. */
-@SmallProfile
 @Timeout(180)
 @Tag("slow")
-final class TopicsTest implements LinkSite.Directories {
-    @TempDir(factory = MemoryFolder.class)
-    private Path folder;
-
-    private Path parent;
-    private LatticePlane plane;
-    private LinkEnd site;
-    private Broker broker;
-    private Admin admin;
-
-    @Override
-    public List<Path> list() throws IOException {
-        return JournalSearch.allIn(parent);
-    }
-
-    @Override
-    public boolean isRequired(final Path directory) {
-        return false;
-    }
-
-    @Override
-    public boolean hasTopics() {
-        return true;
-    }
-
-    @BeforeEach
-    void start() throws IOException {
-        parent = Files.createDirectory(folder.resolve("streams"));
-        plane = LatticePlane.launch();
-        site = LinkEnd.site(
-                plane,
-                new KeyDirectory(folder.resolve("keys")),
-                FreePort.findAddress(),
-                List.of(),
-                new LinkSite.Options(this, true, false, false, Retention.ALL));
-        broker = new Broker(parent);
-        broker.directories = this;
-        broker.layout = new KafkaOptions.Layout(parent, true, true, 1, 1, Retention.ALL);
-        admin = broker.restart().admin();
-    }
-
-    @AfterEach
-    void stop() {
-        CloseHelper.closeAll(admin, broker, site, plane);
-    }
-
+final class TopicsTest extends RunningSite {
     private static Errors errorOf(final Future<?> answer) {
         return Errors.forException(
                 assertThrows(ExecutionException.class, answer::get).getCause());

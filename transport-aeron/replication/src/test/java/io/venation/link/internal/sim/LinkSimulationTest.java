@@ -131,6 +131,26 @@ final class LinkSimulationTest {
     }
 
     @Test
+    @Tag("slow")
+    void shouldFindFirstCommitThatWaitsForNoSite() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.link.internal.wire.PositionChecks",
+                        "isConfirmed(",
+                        code -> code.iconst_1().ireturn())
+                .assertFound(0, "is durable only at", LinkFault.GROUPS);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFindBatchThatOvertakesARefusedOne() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.link.internal.batch.RefusedBatch",
+                        "before(",
+                        code -> code.aconst_null().areturn())
+                .assertFound(0, "must be repeated", LinkFault.FULL_DISK);
+    }
+
+    @Test
     void shouldFindUncheckedPositionOfSite() throws ReflectiveOperationException {
         new PlantedBug(
                         "io.venation.journal.PeerStatus",

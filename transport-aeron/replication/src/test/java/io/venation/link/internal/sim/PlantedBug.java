@@ -10,8 +10,8 @@ import java.lang.classfile.ClassFile;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.MethodModel;
 import java.lang.reflect.Constructor;
+import java.util.Collections;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -29,15 +29,20 @@ final class PlantedBug extends ClassLoader {
     private boolean isPlanted;
 
     /** Returns the failure of a seed. Only types of the JDK pass between the two copies of the link. */
-    record Runs(boolean hasArbiter) implements LongFunction<String> {
+    record Runs(String lastKind) implements LongFunction<String> {
         @Override
         public String apply(final long seed) {
-            return LinkSimulation.run(seed, kinds(hasArbiter), null).failure();
+            return LinkSimulation.run(seed, kinds(lastKind), null).failure();
         }
     }
 
-    private static Set<LinkFault> kinds(final boolean hasArbiter) {
-        return EnumSet.range(LinkFault.KILLS, hasArbiter ? LinkFault.ARBITER : LinkFault.OUTAGES);
+    private static Set<LinkFault> kinds(final String last) {
+        return EnumSet.range(LinkFault.KILLS, LinkFault.valueOf(last));
+    }
+
+    /** A later kind of fault must not change the runs of a bug that does not need it. */
+    private static String lastKind(final LinkFault... needed) {
+        return Collections.max(EnumSet.of(LinkFault.OUTAGES, needed)).name();
     }
 
     /** Describes a bug. The method is its name, and the start of its descriptor. */
@@ -49,7 +54,7 @@ final class PlantedBug extends ClassLoader {
     }
 
     private static boolean hasAll(final long seed, final LinkFault... kinds) {
-        try (World world = new World(seed, kinds(List.of(kinds).contains(LinkFault.ARBITER)), null)) {
+        try (World world = new World(seed, kinds(lastKind(kinds)), null)) {
             return Stream.of(kinds).allMatch(world::has);
         }
     }
@@ -60,10 +65,9 @@ final class PlantedBug extends ClassLoader {
      */
     void assertFound(final long knownSeed, final String failure, final LinkFault... needed)
             throws ReflectiveOperationException {
-        final Constructor<?> constructor = loadClass(Runs.class.getName()).getDeclaredConstructor(boolean.class);
-        final boolean hasArbiter = List.of(needed).contains(LinkFault.ARBITER);
+        final Constructor<?> constructor = loadClass(Runs.class.getName()).getDeclaredConstructor(String.class);
         constructor.setAccessible(true);
-        final LongFunction<?> runs = (LongFunction<?>) constructor.newInstance(hasArbiter);
+        final LongFunction<?> runs = (LongFunction<?>) constructor.newInstance(lastKind(needed));
         loadClass(className);
         assertTrue(isPlanted, className + " has no method " + method);
         final PrimitiveIterator.OfLong seeds = LongStream.iterate(knownSeed, seed -> seed + 1)
@@ -73,7 +77,7 @@ final class PlantedBug extends ClassLoader {
         while (seeds.hasNext()) {
             final long seed = seeds.nextLong();
             if (runs.apply(seed) instanceof final String found && found.contains(failure)) {
-                assertNull(new Runs(hasArbiter).apply(seed), "without the bug");
+                assertNull(new Runs(lastKind(needed)).apply(seed), "without the bug");
                 if (seed != knownSeed) {
                     System.out.println(method + ": seed " + seed);
                 }

@@ -21,6 +21,10 @@ final class ProxiedSites implements AutoCloseable {
     /** Of both services, for the return of a former original. */
     String options = "--rewind";
 
+    /** Whether the sites run all streams in their folders. */
+    boolean isAllIn;
+
+    private Path folder;
     private final List<String> links = List.of(FreePort.findAddress(), FreePort.findAddress());
     private final List<String> endpoints = List.of(FreePort.findAddress(), FreePort.findAddress());
     private final List<Integer> monitors = List.of(FreePort.find(), FreePort.find());
@@ -28,6 +32,7 @@ final class ProxiedSites implements AutoCloseable {
     private Forked proxy;
 
     void start(final Path folder, final String stream) throws Exception {
+        this.folder = folder;
         String settings = Files.readString(EXAMPLE.resolve("haproxy.cfg")).replace("127.0.0.1:9092", address);
         for (int site = 0; site < 2; site++) {
             journals.add(new JournalCommands(
@@ -43,20 +48,21 @@ final class ProxiedSites implements AutoCloseable {
                         Files.writeString(folder.resolve("haproxy.cfg"), settings)
                                 .toString()),
                 Map.of());
-        awaitCopy();
+        if (!isAllIn) {
+            awaitCopy();
+        }
     }
 
     void start(final int site) throws Exception {
+        final String words = "run " + options + " --page 0 --listen " + links.get(site) + " --peer "
+                + links.get(1 - site) + " --kafka " + endpoints.get(site) + " --kafka-advertise " + address
+                + " --metrics 127.0.0.1:" + monitors.get(site) + (site == 0 ? " --create" : "");
         processes[site] = Forked.start(
                 List.of(),
                 Map.of(),
-                journals.get(site)
-                        .words("run " + options + " --page 0 --listen " + links.get(site) + " --peer "
-                                + links.get(1 - site)
-                                + " --kafka "
-                                + endpoints.get(site) + " --kafka-advertise " + address + " --metrics 127.0.0.1:"
-                                + monitors.get(site)
-                                + (site == 0 ? " --create" : "")));
+                isAllIn
+                        ? ("link " + words + " --all-in " + folder.resolve("site-" + site)).split(" ")
+                        : journals.get(site).words(words));
         processes[site].waitFor(() -> processes[site].err().contains("until interrupted"));
     }
 
