@@ -54,6 +54,7 @@ final class StreamOrders {
     }
 
     private void await(final List<OrderWait> waits) throws IOException {
+        waits.forEach(wait -> wait.shareWith(waits.size()));
         for (List<OrderWait> open = waits; !open.isEmpty(); ) {
             final List<OrderWait> rest = new ArrayList<>();
             for (final OrderWait wait : open) {

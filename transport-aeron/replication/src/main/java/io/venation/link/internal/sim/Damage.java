@@ -158,7 +158,7 @@ final class Damage {
         unrecordedEnd = isControl ? 0 : Math.max(unrecordedEnd, writtenEnd(file));
         lastMs = world.nowMs();
         if (isControl && host.isLocked()) {
-            host.holdings.hiddenUntilMs = lastMs + REPAIR_MS;
+            host.holdings.hiddenUntilMs = lastMs + REPAIR_MS + (disk.failsForces() ? Faults.FORCES_MS : 0);
         }
         return true;
     }

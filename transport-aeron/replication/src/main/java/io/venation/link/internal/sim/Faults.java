@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** Causes the faults of a run, at random times. */
 final class Faults {
-    private static final long FORCES_MS = 3_000;
+    static final long FORCES_MS = 3_000;
 
     private final World world;
     private final Operator operator;

@@ -33,10 +33,12 @@ public final class OrderWait implements AutoCloseable {
     /** It connects to a peer that runs, and hears its report, within this time. */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
 
+    private static final long SHARE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final Path directory;
     private final Order order;
     private final NanoClock clock;
-    private final long startNs;
+    private long startNs;
 
     /** These three are null for a new stream. */
     private JournalControl control;
@@ -122,6 +124,11 @@ public final class OrderWait implements AutoCloseable {
         } catch (final IOException _) { // a foreign directory harms no other
             return null;
         }
+    }
+
+    /** Gives the site more time, because it takes a number of orders in turn. */
+    public void shareWith(final int orderCount) {
+        startNs = clock.nanoTime() + orderCount * SHARE_NS;
     }
 
     /**

@@ -95,6 +95,10 @@ public final class SimulatedDisk implements AutoCloseable {
         failingForces = count;
     }
 
+    public boolean failsForces() {
+        return failingForces > 0;
+    }
+
     /** Returns the sorted absolute paths of all regular files below a directory, which can be missing. */
     public List<String> files(final String directory) {
         final List<String> names = names(directory);
