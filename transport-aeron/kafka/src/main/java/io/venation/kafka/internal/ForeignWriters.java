@@ -29,7 +29,7 @@ final class ForeignWriters {
         private void run() {
             try {
                 while (!isClosed) {
-                    topics.forEach(Topic::wake);
+                    topics.forEach(Topic::wakeIfChanged);
                     watch.await(SLEEP_NS);
                 }
             } catch (final InternalError _) {

@@ -202,7 +202,7 @@ final class Topic implements AutoCloseable {
         final boolean had = hasLed;
         try {
             hasLed = control.state().role().leads();
-            wake();
+            wakeIfChanged();
             writers.check();
             readers.closeIdle();
             closeSearch(CHECK_NS); // it must not keep a deleted segment for long
@@ -226,6 +226,14 @@ final class Topic implements AutoCloseable {
     /** Returns whether another process can write the stream. */
     boolean needsWatch() {
         return !isLost && hasLed && !writers.isOpen();
+    }
+
+    /** The condition of a fetch looks at all its partitions, so only a change of this one is worth a test. */
+    void wakeIfChanged() {
+        final Progress seen = progress;
+        if (seen != null && !waiting.isEmpty() && holds(() -> hasPassed(seen))) {
+            wake();
+        }
     }
 
     /** Wakes the threads whose wait is over. */

@@ -23,6 +23,7 @@ final class TopicWriter implements AutoCloseable {
     private static final int SHARED_QUEUE_LENGTH = 256 << 10;
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
+    final boolean isShared;
     private final Topic topic;
     private final WriterThreads threads;
     private final JournalWriter writer;
@@ -38,6 +39,7 @@ final class TopicWriter implements AutoCloseable {
             final BatchWriter.Memory memory)
             throws IOException {
         this.topic = topic;
+        this.isShared = isShared;
         threads = new WriterThreads(this::onError, isShared);
         writer = new JournalWriter(
                 topic.directory,

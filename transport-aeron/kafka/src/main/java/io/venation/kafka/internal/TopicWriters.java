@@ -33,7 +33,7 @@ final class TopicWriters implements AutoCloseable {
     /** Of the last writer, if it was closed because it was idle. */
     private BatchWriter.Memory memory;
 
-    /** Counts the writers of a site. The first ones have their own threads and long queues, and stay open. */
+    /** Counts the writers of a site. The first ones have their own threads and long queues, and stay open unless there are more. */
     static final class Pool {
         static final int OWN_LIMIT = 16;
 
@@ -133,7 +133,7 @@ final class TopicWriters implements AutoCloseable {
                 if (writer != null && writer.isStopped()) {
                     close();
                 } else if (writer != null
-                        && pool.count.get() > Pool.OWN_LIMIT
+                        && (writer.isShared || pool.count.get() > Pool.OWN_LIMIT)
                         && System.nanoTime() - usedNs >= IDLE_NS
                         && writer.isAtRest()) {
                     final TopicWriter idle = writer;

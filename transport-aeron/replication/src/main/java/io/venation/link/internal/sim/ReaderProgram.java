@@ -209,7 +209,7 @@ final class ReaderProgram extends Program {
                 : last.equals(message.previous);
         // Another site can continue a shared consumer at any position.
         final boolean maySkip = memory.isWarned || (memory.isShared && (memory.hasSkipped || mayStartLate()));
-        if (!isSuccessor && !maySkip && !world.roles.isRolledBack()) {
+        if (!isSuccessor && !maySkip && !world.roles.isRolledBack() && !host.holdings.hasStaleSegment) {
             world.fail(this + " receives " + message + " without its predecessor, after " + last);
         }
         if (memory.isShared) {

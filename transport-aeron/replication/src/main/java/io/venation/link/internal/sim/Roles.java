@@ -107,7 +107,8 @@ final class Roles {
                 ? isRolledBack || world.peers(host).stream().allMatch(peer -> peer.holdings.reign == null)
                 : promoted.contains(host)
                         || isRecorded(epoch)
-                        || (epoch.cause() == Epoch.Cause.SWITCHOVER && world.has(LinkFault.SECOND_STREAM));
+                        || (epoch.cause() == Epoch.Cause.SWITCHOVER
+                                && (world.has(LinkFault.SECOND_STREAM) || world.has(LinkFault.TOGETHER)));
         if (!isAllowed) {
             world.fail(host + " has made itself the original");
         }

@@ -3,9 +3,13 @@ package io.venation.link.internal.site;
 import io.venation.frame.PrintableText;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Role;
+import io.venation.journal.internal.SharedFile;
+import io.venation.journal.internal.SharedPosition;
 import io.venation.journal.internal.SiteState;
+import io.venation.link.internal.wire.PositionChecks;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +25,10 @@ final class Handover {
     private final SiteStream stream;
     private boolean isStopping;
     private long stoppingNs;
+
+    /** Of the shared positions that the successor needs; 0 if there are none. */
+    private long ticket;
+
     private UUID refused;
     private String refusal = "";
 
@@ -71,20 +79,45 @@ final class Handover {
             return;
         }
         if (!isStopping) {
+            ticket = hasNotedPositions() ? PositionChecks.of(control).ask() : 0;
             isStopping = true;
             stoppingNs = nowNs;
         }
         stream.following.stop();
-        if (asker != null && !FrameJournal.hasWriter(stream.directory)) {
+        final boolean hasPositions = asker != null && hasPositions(asker, state);
+        if (hasPositions && !FrameJournal.hasWriter(stream.directory)) {
             grant(asker);
         } else if (nowNs - stoppingNs >= STOP_NS || state.role().fence() != null) {
             if (asker != null) {
                 refuse(
                         asker,
-                        "has a writer that does not stop. It is of an earlier release, or it is suspended. End it first");
+                        hasPositions
+                                ? "has a writer that does not stop. It is of an earlier release, or it is suspended. End it first"
+                                : "has offsets of groups or settings that this site has not stored. Check this site's disk, and that it follows the original");
             }
             resume();
         }
+    }
+
+    /** Without its position, a group would skip messages, and a topic would lose its settings. */
+    private boolean hasNotedPositions() throws IOException {
+        for (final String name :
+                Consumers.names(stream.directory, other -> Consumers.isName(other) || Consumers.isReserved(other))) {
+            final SharedPosition position = new SharedFile(stream.directory, stream.served.control, name).read();
+            if (position != null && position.note() != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasPositions(final Heard asker, final SiteState state) {
+        return ticket == 0
+                || PositionChecks.of(stream.served.control)
+                        .isConfirmedBy(
+                                ticket,
+                                asker.journal().site().tag(),
+                                state.epoch().id());
     }
 
     /** An earlier release asks no questions. */

@@ -92,6 +92,9 @@ public final class SharedCommit {
                 || !state.epoch().id().equals(stored.epochId())) {
             return Outcome.UNKNOWN;
         }
+        if (!state.isWritable()) { // the successor can have been checked before this commit
+            return Outcome.PENDING;
+        }
         if (!Watermark.isAlone(state)
                 && !PositionChecks.of(control)
                         .isConfirmed(ticket, state, Originals.siteCount(acknowledgement, state))) {

@@ -131,6 +131,12 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldHandTheOffsetsOfGroupsOverToASiteThatIsNoMember() {
+        assertNull(LinkSimulation.run(938_000_000_002_100L, EnumSet.range(LinkFault.KILLS, LinkFault.GROUPS), null)
+                .failure());
+    }
+
+    @Test
     @Tag("slow")
     void shouldFindFirstCommitThatWaitsForNoSite() throws ReflectiveOperationException {
         new PlantedBug(
