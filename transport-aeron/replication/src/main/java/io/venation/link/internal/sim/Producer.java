@@ -6,6 +6,7 @@ import io.venation.link.internal.batch.RefusedBatch;
 import io.venation.link.internal.sim.Messages.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** An idempotent client that outlives the writers. It repeats batches at random, and checks each answer against the true stream. */
 final class Producer {
@@ -53,10 +54,8 @@ final class Producer {
         final boolean overtakes =
                 waiting != null && waiting.epoch() == batch.epoch() && waiting.firstSequence() < batch.firstSequence();
         final long expected = expected(batch, last, next);
-        final long told =
-                line.answer(batch, answer < 0 ? answer : null, BatchWriter.OUT_OF_ORDER) instanceof final Long code
-                        ? code
-                        : answer;
+        final long told = Objects.requireNonNullElse(
+                line.answer(batch, answer < 0 ? answer : null, BatchWriter.OUT_OF_ORDER), answer);
         if (!overtakes) {
             waiting = told < 0 && told > BatchWriter.OUT_OF_ORDER ? batch : null;
         } else if (told == BatchWriter.OUT_OF_ORDER) {

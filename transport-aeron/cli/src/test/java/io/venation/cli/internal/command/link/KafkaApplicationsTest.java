@@ -96,7 +96,7 @@ final class KafkaApplicationsTest {
             final int count = ++round;
             tool("ConsoleProducer --topic lines --bootstrap-server " + address, "tea cake\ntea\n");
             try (Forked application =
-                    java(PROJECTS.resolve("WordCount.java") + " " + address + " " + folder.resolve(state))) {
+                    java(PROJECTS.resolve("example/WordCount.java") + " " + address + " " + folder.resolve(state))) {
                 application.waitFor(() -> read("counts").containsAll(List.of("tea=" + 2 * count, "cake=" + count)));
                 application.signal("TERM");
                 application.outcome();

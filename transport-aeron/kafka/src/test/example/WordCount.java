@@ -1,3 +1,5 @@
+package example;
+
 import java.util.List;
 import java.util.Properties;
 import org.apache.kafka.common.serialization.Serdes;
