@@ -8,7 +8,9 @@ import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Members;
+import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamSettings;
 import io.venation.journal.internal.Watermark;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -264,6 +266,11 @@ public record StreamStatus(
 
     private static void addConsumerWarnings(
             final List<String> warnings, final Path directory, final JournalControl control) throws IOException {
+        if (new SharedFile(directory, control, StreamSettings.NAME).exists()
+                && StreamSettings.read(directory, control) == null) {
+            warnings.add(
+                    "the settings of the topic are damaged, so the retention deletes nothing. The next connection to another site restores them. Or replace them all with Kafka's request AlterConfigs");
+        }
         for (final String name : Consumers.names(directory)) {
             if (Consumers.hidesShared(directory, control, name)) {
                 warnings.add("consumer " + name

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -91,6 +92,11 @@ public record StreamSettings(long start, Map<String, String> values) {
                             (stored, offered, siteId) -> stored == null ? offered.after(null, siteId) : stored);
         }
         Files.delete(plan);
+        try {
+            Files.delete(plan.getParent()); // otherwise a copy of a stream without settings would seem damaged
+        } catch (final DirectoryNotEmptyException _) {
+            // it has the settings
+        }
     }
 
     /** Returns whether the stream asks for compaction alone. The link does not compact, so it keeps each message. */

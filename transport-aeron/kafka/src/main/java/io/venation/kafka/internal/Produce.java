@@ -26,6 +26,10 @@ final class Produce {
     static final Errors NO_TRANSACTIONS = Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
 
     private static final Errors OUT_OF_ORDER = Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
+
+    /** No directory has a longer name. */
+    private static final int NAME_LIMIT = 255;
+
     private static final short ALL = -1;
     private static final int TIMEOUT_LIMIT_MS = 300_000;
 
@@ -71,7 +75,9 @@ final class Produce {
                 answers.add(answer);
                 final ProducerBatch producer = RecordDecoder.producerOf(partition.records());
                 final RefusedBatch<Errors> refused =
-                        producer == null ? null : client.refusedIn(data.name(), partition.index());
+                        producer == null || data.name().length() > NAME_LIMIT
+                                ? null
+                                : client.refusedIn(data.name(), partition.index());
                 try (MemoryBudget.Lease part = memory.part()) { // the writer copies the batch
                     requireOptions(request);
                     final Topic topic = topics.find(data.name(), partition.index(), client.mayWrite(data.name()));

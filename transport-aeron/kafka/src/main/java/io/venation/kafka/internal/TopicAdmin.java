@@ -160,13 +160,13 @@ final class TopicAdmin {
                 name -> {
                     final int count = request.topics().find(name).count();
                     final StreamSettings settings = Configs.settingsOf(topics.find(name, 0, true));
-                    if (count <= topics.partitionCount(name)) {
+                    catalog.check(name, count);
+                    if (count < topics.partitionCount(name) || catalog.missingCount(name, count) == 0) {
                         throw Errors.INVALID_PARTITIONS.exception(
                                 "the topic has " + topics.partitionCount(name) + " partitions already");
                     }
-                    catalog.check(name, count);
                     plans.put(name, new TopicCatalog.Plan(name, count, new StreamSettings(0, settings.values())));
-                    return count - topics.partitionCount(name);
+                    return catalog.missingCount(name, count);
                 },
                 names -> create(names, plans, request.validateOnly(), client));
         final CreatePartitionsResponseData response = new CreatePartitionsResponseData();

@@ -2,6 +2,7 @@ package io.venation.kafka.internal;
 
 import io.venation.internal.Loops;
 import io.venation.journal.internal.StreamSettings;
+import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.wire.LinkProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -117,6 +118,17 @@ final class TopicCatalog implements AutoCloseable {
         return options.layout().parent().resolve(Topics.streamName(name, partition));
     }
 
+    private boolean exists(final String name, final int partition) {
+        return partition < topics.partitionCount(name) && JournalSearch.isJournal(directory(name, partition));
+    }
+
+    /** Returns how many of its first partitions a topic lacks. An interrupted request can have left some out. */
+    int missingCount(final String name, final int partitionCount) {
+        return (int) IntStream.range(1, partitionCount)
+                .filter(partition -> !exists(name, partition))
+                .count();
+    }
+
     /** Creates the partitions that some claimed topics lack, or throws the error for the client. */
     void create(final List<Plan> plans, final Client client) {
         final List<Path> remains = new ArrayList<>();
@@ -128,8 +140,10 @@ final class TopicCatalog implements AutoCloseable {
                 remains.addAll(topics.furtherPartitions(plan.name));
                 first.put(directory(plan.name, 0), plan.settings);
             }
-            for (int partition = Math.max(1, count); partition < plan.partitionCount; partition++) {
-                further.put(directory(plan.name, partition), plan.settings);
+            for (int partition = 1; partition < plan.partitionCount; partition++) {
+                if (count == 0 || !exists(plan.name, partition)) {
+                    further.put(directory(plan.name, partition), plan.settings);
+                }
             }
         }
         try {

@@ -4,6 +4,7 @@ import io.venation.journal.JournalDirectory;
 import io.venation.journal.StreamContent;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.link.LinkSource;
+import io.venation.link.internal.JournalSearch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -48,12 +49,20 @@ final class Topics implements AutoCloseable {
         /** A stream of an earlier release can have such a name, but it has no settings. */
         private volatile boolean isPartition;
 
+        private boolean hasExisted;
+
         Slot(final Path directory) {
             this.directory = directory;
             final Matcher name = PARTITION.matcher(LinkSource.streamName(directory));
             suggested = name.matches() && Integer.parseInt(name.group(2)) < PARTITION_LIMIT
                     ? new TopicPartition(name.group(1), Integer.parseInt(name.group(2)))
                     : null;
+        }
+
+        /** Returns whether its creation has not finished. A kill can have interrupted it. */
+        boolean isPlanned() {
+            hasExisted = hasExisted || JournalSearch.isJournal(directory);
+            return !hasExisted && StreamSettings.exist(directory);
         }
 
         synchronized Topic open(final String name) throws IOException {
@@ -118,6 +127,9 @@ final class Topics implements AutoCloseable {
                     return;
                 }
                 slot.isPartition = slot.isPartition || (slot.suggested != null && StreamSettings.exist(slot.directory));
+                if (slot.isPlanned()) {
+                    return;
+                }
                 if (!slot.isPartition) {
                     found.merge(name, 1, Math::max);
                 } else if (names.contains(slot.suggested.topic())) {

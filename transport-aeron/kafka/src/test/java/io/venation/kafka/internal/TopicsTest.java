@@ -1,14 +1,18 @@
 package io.venation.kafka.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
+import io.venation.journal.internal.Consumers;
+import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.link.Acknowledgement;
 import io.venation.link.LinkMessageWriter;
+import io.venation.link.StreamStatus;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -182,6 +186,22 @@ final class TopicsTest extends RunningSite {
     }
 
     @Test
+    void shouldCompleteATopicThatLacksAPartition() throws Exception {
+        admin.createTopics(List.of(new NewTopic("orders", 3, (short) 1))).all().get();
+        Files.move(parent.resolve("orders@1"), folder.resolve("lost"));
+        admin.createPartitions(Map.of("orders", NewPartitions.increaseTo(3)))
+                .all()
+                .get();
+        try (KafkaProducer<String, String> producer = broker.producer()) {
+            assertEquals(
+                    0,
+                    producer.send(new ProducerRecord<>("orders", 1, "k", "v"))
+                            .get()
+                            .offset());
+        }
+    }
+
+    @Test
     void shouldFollowTheRetentionOfTheTopic() throws Exception {
         final Path draft = Files.createDirectory(folder.resolve("draft"));
         try (Broker other = new Broker(draft).create(4);
@@ -213,6 +233,17 @@ final class TopicsTest extends RunningSite {
             assertTrue(wire.offset(ListOffsetsRequest.EARLIEST_TIMESTAMP) > 30);
             alter(AlterConfigOp.OpType.SET, "max.message.bytes", "100");
             assertEquals(Errors.MESSAGE_TOO_LARGE, wire.produce(1, Wire.plain("x".repeat(100))));
+
+            Files.write(
+                    Consumers.directoryOf(broker.directory, StreamSettings.NAME).resolve(SharedFile.NAME), new byte[1]);
+            final long first = control.first();
+            for (int i = 0; i < 12; i++) {
+                assertInstanceOf(Long.class, wire.produce(1, Wire.plain("m")));
+            }
+            new Retention(1, 1).apply(broker.directory, control, Long.MAX_VALUE / 2, 0, _ -> {});
+            assertEquals(first, control.first());
+            assertTrue(StreamStatus.of(broker.directory, control, System.currentTimeMillis()).warnings().stream()
+                    .anyMatch(warning -> warning.contains("settings of the topic are damaged")));
         }
     }
 
