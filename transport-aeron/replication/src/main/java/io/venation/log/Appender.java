@@ -137,7 +137,15 @@ final class Appender implements AutoCloseable {
                     "another writer has begun this stream in a format without keys and headers."
                             + " Update all sites and readers of release a1c51b39, then set a compression in the site's builder");
         }
-        final SiteState state = writer.journal.control().state();
+        final SiteState state;
+        try {
+            state = writer.journal.control().state();
+        } catch (final IllegalStateException e) {
+            if (isStopping()) { // its owner has just closed it
+                return null;
+            }
+            throw e;
+        }
         if (state.members != null
                 && state.members.size() > 0
                 && !state.members.isComplete()

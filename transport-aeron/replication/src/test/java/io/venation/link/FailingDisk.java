@@ -45,8 +45,12 @@ final class FailingDisk implements AutoCloseable {
 
     /** Lets the file system notice the failure, as it does by itself within seconds. It then refuses all changes. */
     void notice() {
-        run("sync", "--file-system", root.toString());
-        assertThrows(IOException.class, () -> Files.createFile(root.resolve("probe")));
+        assertThrows(IOException.class, () -> {
+            for (int attempt = 0; attempt < 100; attempt++) { // only a change that it cannot write shows the failure
+                run("sync", "--file-system", root.toString());
+                Files.createFile(root.resolve("probe-" + attempt));
+            }
+        });
     }
 
     /** Replaces the failed device with one that has the same blocks. */

@@ -21,15 +21,24 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /** Fills the heap of another JVM while its threads work, and frees it again. */
-@Tag("slow")
 final class FullHeapTest extends Sites {
-    @ParameterizedTest
-    @ValueSource(strings = {"writer", "sites"})
-    void shouldContinueOrNameTheReason(final String subject) throws Exception {
+    @Test
+    @Tag("slow")
+    void shouldContinueAWriterOrNameTheReason() throws Exception {
+        run("writer");
+    }
+
+    /** Which threads meet the full heap is a matter of chance, and the recovery can take a minute on a busy machine. */
+    @Test
+    @Tag("nightly")
+    void shouldContinueSitesOrNameTheReason() throws Exception {
+        run("sites");
+    }
+
+    private void run(final String subject) throws Exception {
         final Path output = folder.resolve("output");
         final Process process = new ProcessBuilder(TestJvm.shortLived(
                         "-XX:-UseParallelGC",

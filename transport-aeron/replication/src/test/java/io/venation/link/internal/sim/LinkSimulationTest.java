@@ -153,7 +153,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.batch.RefusedBatch",
                         "before(",
                         code -> code.aconst_null().areturn())
-                .assertFound(0, "must be repeated", LinkFault.FULL_DISK);
+                .assertFound(21, "must be repeated", LinkFault.FULL_DISK);
     }
 
     @Test
@@ -172,7 +172,7 @@ final class LinkSimulationTest {
                         "io.venation.journal.FrameJournal",
                         "recover(Ljava/nio/file/Path;",
                         code -> code.iconst_1().ireturn())
-                .assertFound(98, "without an error");
+                .assertFound(118, "without an error");
     }
 
     @Test
@@ -211,7 +211,7 @@ final class LinkSimulationTest {
     @Test
     void shouldFindAcknowledgementsIntoDeletedSegment() throws ReflectiveOperationException {
         new PlantedBug("io.venation.journal.Segment", "requireInPlace(", CodeBuilder::return_)
-                .assertFound(337, "is acknowledged");
+                .assertFound(529, "is acknowledged");
     }
 
     @Test
@@ -237,18 +237,18 @@ final class LinkSimulationTest {
                         Watermark.class.getName(),
                         "toAnnounce(",
                         code -> code.loadConstant(Watermark.ALL).lreturn())
-                .assertFound(18, "is below the watermark");
+                .assertFound(20, "is below the watermark");
     }
 
     /** Each method decides on one rule between sites, and gets a constant result. */
     @ParameterizedTest
     @Tag("slow")
     @CsvSource({
-        "link.internal.peer.Follower, hasAwaitedFrames(, true, 309, is acknowledged with replicated=",
+        "link.internal.peer.Follower, hasAwaitedFrames(, true, 688, is acknowledged with replicated=",
         "journal.PeerStatus, sharesIdentity(, false, 231, is acknowledged with replicated=",
-        "link.internal.peer.Peer, mayPromote(, true, 195, a read-only site has moved",
-        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 111, records a gap",
-        "journal.internal.SharedPosition, hasPassed(, false, 72, moves the shared consumer"
+        "link.internal.peer.Peer, mayPromote(, true, 247, a read-only site has moved",
+        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 187, records a gap",
+        "journal.internal.SharedPosition, hasPassed(, false, 241, moves the shared consumer"
     })
     void shouldFindBrokenRule(
             final String className, final String method, final boolean result, final long seed, final String failure)
@@ -279,7 +279,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.site.Losses",
                         "describe(",
                         code -> code.loadConstant("").areturn())
-                .assertFound(4_121, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
+                .assertFound(5_467, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
     }
 
     @Test
@@ -299,6 +299,6 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.site.Succession",
                         "whereabouts(",
                         code -> code.loadConstant("").areturn())
-                .assertFound(671, "has stepped down");
+                .assertFound(923, "has stepped down");
     }
 }

@@ -14,7 +14,7 @@ final class PlantedFailoverBugsTest {
 
     /** The bugs are: a read ends the wait for a site, any copy takes over, and a site is admitted before it has caught up. */
     @ParameterizedTest
-    @CsvSource({"mayStopAwaiting(, 10", "isMember(, 3", "hasCaughtUp(, 10"})
+    @CsvSource({"mayStopAwaiting(, 70", "isMember(, 1005", "hasCaughtUp(, 10"})
     void shouldFindConditionThatAlwaysHolds(final String method, final long seed) throws ReflectiveOperationException {
         new PlantedBug(SEAT, method, code -> code.iconst_1().ireturn()).assertFound(seed, BROKEN, LinkFault.ARBITER);
     }
