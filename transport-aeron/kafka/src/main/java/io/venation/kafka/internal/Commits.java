@@ -54,12 +54,8 @@ final class Commits {
         if (!partitions.stream().allMatch(topic -> topic.control.state().invitesWriters())) {
             throw Errors.NOT_LEADER_OR_FOLLOWER.exception("this site is not the original of the stream");
         }
-        final List<SharedCommit> commits = new ArrayList<>();
+        final List<SharedCommit> commits = storeSettings(partitions, change);
         try {
-            for (final Topic topic : partitions) {
-                final SharedFile file = new SharedFile(topic.directory, topic.control, StreamSettings.NAME);
-                commits.add(begin(topic, file, former -> position(topic, former, change)));
-            }
             final long deadlineNs = System.nanoTime() + SETTINGS_TIMEOUT_NS;
             for (final SharedCommit commit : commits) {
                 if (!await(commit, deadlineNs, client)) {
@@ -69,6 +65,20 @@ final class Commits {
         } catch (final IOException e) {
             throw partitions.getFirst().storageError(e);
         }
+    }
+
+    /** Changes the settings of some partitions at this site, and waits for no other. */
+    List<SharedCommit> storeSettings(final List<Topic> partitions, final UnaryOperator<StreamSettings> change) {
+        final List<SharedCommit> commits = new ArrayList<>();
+        for (final Topic topic : partitions) {
+            try {
+                final SharedFile file = new SharedFile(topic.directory, topic.control, StreamSettings.NAME);
+                commits.add(begin(topic, file, former -> position(topic, former, change)));
+            } catch (final IOException e) {
+                throw topic.storageError(e);
+            }
+        }
+        return commits;
     }
 
     private static SharedPosition position(

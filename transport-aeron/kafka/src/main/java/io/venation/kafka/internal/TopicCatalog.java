@@ -153,9 +153,18 @@ final class TopicCatalog implements AutoCloseable {
         } catch (final IOException e) {
             throw failure(e);
         }
-        if (options.layout().hasOneLeader()) { // otherwise the operator still has to add the stream at the other sites
-            for (final Plan plan : plans) {
-                commits.changeSettings(partitions(plan.name), UnaryOperator.identity(), client);
+        for (final Plan plan : plans) {
+            // The site can have created a stream without reading its planned settings so far.
+            final UnaryOperator<StreamSettings> change =
+                    former -> new StreamSettings(former.start(), plan.settings.values());
+            if (options.layout().hasOneLeader()) {
+                commits.changeSettings(partitions(plan.name), change, client);
+            } else { // the operator still has to add the stream at the other sites
+                commits.storeSettings(
+                        partitions(plan.name).stream()
+                                .filter(topic -> topic.control.state().invitesWriters())
+                                .toList(),
+                        change);
             }
         }
     }

@@ -89,10 +89,13 @@ final class TopicsTest extends RunningSite {
                 .get();
         assertEquals(Set.of("orders"), admin.listTopics().names().get());
         assertEquals(count, partitionCount("orders"));
-        try (JournalControl control = JournalControl.open(parent.resolve("orders@7"))) {
-            assertEquals(
-                    Map.of("retention.ms", "60000"),
-                    StreamSettings.read(parent.resolve("orders@7"), control).values());
+        for (int partition = 0; partition < count; partition++) {
+            final Path directory = parent.resolve(Topics.streamName("orders", partition));
+            try (JournalControl control = JournalControl.open(directory)) {
+                assertEquals(
+                        Map.of("retention.ms", "60000"),
+                        StreamSettings.read(directory, control).values());
+            }
         }
         try (KafkaProducer<String, String> producer = broker.producer();
                 KafkaConsumer<String, String> consumer = broker.consumer("group.id", "billing")) {
