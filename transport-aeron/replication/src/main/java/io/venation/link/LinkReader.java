@@ -101,7 +101,7 @@ public final class LinkReader implements AutoCloseable {
         return count <= 0 ? count : deliver(handler, count);
     }
 
-    private int deliver(final Handler handler, final int count) throws StoreException {
+    private int deliver(final Handler handler, final int count) throws IOException {
         for (int i = 0; i < count; i++) {
             final long sequence = next();
             final int length = frames.payloadLength();

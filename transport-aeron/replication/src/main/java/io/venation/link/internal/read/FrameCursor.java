@@ -60,6 +60,9 @@ public final class FrameCursor implements AutoCloseable {
     /** The end of the last verified batch, or -1. */
     private long verifiedEnd = -1;
 
+    /** The last segment whose receipts were chained for the end of the journal. A cursor that seeks often does that only once. */
+    private long chainedSegment = -1;
+
     private long generation;
 
     private long checkedNs = System.nanoTime();
@@ -97,7 +100,8 @@ public final class FrameCursor implements AutoCloseable {
                 && next < limit
                 && next % control.header().segmentFrames() == 0
                 && chain.length() != next) {
-            chainPassedSegment();
+            final SegmentHeader after = journal.segmentHeader(next);
+            chainPassedFrames(after == null ? null : after.chainHead());
         }
         final int count = journal.read(next, end > next ? Math.min(end, limit) : limit);
         if (isRewound()) {
@@ -124,15 +128,14 @@ public final class FrameCursor implements AutoCloseable {
     }
 
     /**
-     * Chains all receipts of a segment that the cursor has entered in its middle. An older file has valid frames, so only the next header
-     * shows that they were wrong. A damaged frame before the cursor's start is no reason for an error.
+     * Chains the receipts of a segment that the cursor has entered in its middle. An older file has valid frames, so only the next recorded
+     * head shows that they were wrong. A damaged frame before the cursor's start is no reason for an error.
      */
-    private void chainPassedSegment() throws IOException {
+    private void chainPassedFrames(final Digest recordedHead) throws IOException {
         verifiedEnd = -1;
-        final long first = next - control.header().segmentFrames();
+        final long first = control.header().segmentOf(next - 1);
         final SegmentHeader start = journal.segmentHeader(first);
-        final SegmentHeader after = journal.segmentHeader(next);
-        if (start == null || after == null || start.firstSequence() != first) {
+        if (start == null || recordedHead == null || start.firstSequence() != first) {
             return;
         }
         chain.reset(first, start.chainHead());
@@ -141,7 +144,7 @@ public final class FrameCursor implements AutoCloseable {
             chain.append(journal.receipts(), ReceiptLayout.LENGTH, count);
             count = chain.length() < next ? journal.readReceipts(chain.length(), next) : 0;
         }
-        if (!Digest.read(chain.head(), 0).equals(after.chainHead()) && !areValid(first)) {
+        if (!Digest.read(chain.head(), 0).equals(recordedHead) && (!areValid(first) || isRewound())) {
             chain.reset(0, SegmentHeader.NO_HEAD);
         }
     }
@@ -281,8 +284,13 @@ public final class FrameCursor implements AutoCloseable {
     }
 
     /** Compares the receipts of the passed frames with the head at the end of the journal, if the cursor has just reached it. */
-    public void checkEnd() throws StoreException {
+    public void checkEnd() throws IOException {
         if (next == end) {
+            final long segment = control.header().segmentOf(Math.max(0, next - 1));
+            if (next == verifiedEnd && chain.length() != next && segment != chainedSegment) {
+                chainedSegment = segment;
+                chainPassedFrames(Digest.read(endHead, 0));
+            }
             requireLengths(endHead);
         }
     }
@@ -344,6 +352,7 @@ public final class FrameCursor implements AutoCloseable {
     private void discard() {
         index = verifiedCount;
         verifiedEnd = -1;
+        chainedSegment = -1;
         end = 0;
         compared = 0;
         chain.reset(0, SegmentHeader.NO_HEAD);

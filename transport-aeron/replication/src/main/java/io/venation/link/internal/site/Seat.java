@@ -462,6 +462,9 @@ final class Seat {
                 return report != null && report.kind() != Report.Kind.UNKNOWN;
             }
             final Report.Journal other = report.journal();
+            if (isBlank() && other.durable() == 0 && !other.streamId().equals(streamId())) {
+                return true; // two former owners have created an empty stream, and the record chooses one
+            }
             return switch (state.lineage.relationOf(other.lineage())) {
                 case SAME ->
                     other.isCopy()

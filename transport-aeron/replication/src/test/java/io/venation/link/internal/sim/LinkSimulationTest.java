@@ -130,9 +130,11 @@ final class LinkSimulationTest {
                 .failure());
     }
 
-    @Test
-    void shouldHandTheOffsetsOfGroupsOverToASiteThatIsNoMember() {
-        assertNull(LinkSimulation.run(938_000_000_002_100L, EnumSet.range(LinkFault.KILLS, LinkFault.GROUPS), null)
+    /** A site that is no member gets the offsets of groups in a switchover, two former owners create one stream, and the last segment is old. */
+    @ParameterizedTest
+    @ValueSource(longs = {938_000_000_002_100L, 939_000_000_005_191L, 939_000_000_004_964L})
+    void shouldKeepGuaranteesInRareRunsWithGroups(final long seed) {
+        assertNull(LinkSimulation.run(seed, EnumSet.range(LinkFault.KILLS, LinkFault.GROUPS), null)
                 .failure());
     }
 
