@@ -171,7 +171,7 @@ final class LinkTest {
 
     /** Returns the value of an Aeron counter, or -1 if it does not exist. */
     private long counter(final String label) {
-        final long[] found = {-1};
+        final long[] found = {Long.MIN_VALUE};
         driver.aeron().countersReader().forEach((value, id, text) -> {
             if (text.equals(label)) {
                 found[0] = value;
@@ -193,8 +193,9 @@ final class LinkTest {
             Turns.until(() -> hasAll(source, "first", "second"), source, first, second);
             assertEquals(70, source.control().replicated(2));
             Turns.until(() -> counter("venation link frames durable there: second") == 70, source, first, second);
+            // The driver adds the counters one by one, and each begins with 0. Loopback is not measured.
+            Turns.until(() -> counter("venation link loss ppm: second") == PeerStatus.UNKNOWN, source, first, second);
             assertEquals(0, counter("venation link bytes behind: second"));
-            assertEquals(PeerStatus.UNKNOWN, counter("venation link loss ppm: second"), "loopback is not measured");
         }
         assertSame(origin, folder.resolve("first"));
         assertSame(origin, folder.resolve("second"));
@@ -383,11 +384,11 @@ final class LinkTest {
             write(3);
             Turns.until(
                     () -> counter("venation link ms behind: copy") > 0
-                            && counter("venation link frames behind: copy") == 3,
+                            && counter("venation link frames behind: copy") == 3
+                            && counter("venation link bytes behind: copy") == 3 * SealedFrameLayout.LENGTH,
                     source);
             assertEquals(0, counter("venation link bytes per second: copy"));
             assertEquals(10, counter("venation link frames durable there: copy"));
-            assertEquals(3 * SealedFrameLayout.LENGTH, counter("venation link bytes behind: copy"));
         }
     }
 
