@@ -34,7 +34,7 @@ final class Streams {
         }
         required.set(last.id);
         // A repair after a rollback can mix two histories, and so can a gap after the frames of a drill.
-        if ((world.roles.isRolledBack() && world.has(LinkFault.DAMAGE))
+        if ((world.roles.isRolledBack() && (world.has(LinkFault.DAMAGE) || world.has(LinkFault.RETENTION)))
                 || (world.has(LinkFault.RETENTION) && world.siteAudit.hasTwinMessage(last.reign.host))) {
             expected.or(streams.get(world.hosts.indexOf(last.reign.host)));
         }
