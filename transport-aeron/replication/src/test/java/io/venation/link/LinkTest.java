@@ -169,7 +169,7 @@ final class LinkTest {
         }
     }
 
-    /** Returns the value of an Aeron counter, or -1 if it does not exist. */
+    /** Returns the value of an Aeron counter, or the lowest long if it does not exist. */
     private long counter(final String label) {
         final long[] found = {Long.MIN_VALUE};
         driver.aeron().countersReader().forEach((value, id, text) -> {
