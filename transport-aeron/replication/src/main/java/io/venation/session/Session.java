@@ -449,10 +449,13 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
         isAbandoned =
                 !allowed.isEmpty() && !isEndedByPeer && failure != null && failure.code() == FailureCode.INTERRUPTED;
         handler.release();
-        progressed();
         unreported = isEndedByPeer ? null : failure;
-        reportFailure();
-        handler.onEnd(failure);
+        try {
+            progressed();
+            reportFailure();
+        } finally { // the clock is the application's, and can throw
+            handler.onEnd(failure);
+        }
     }
 
     /** Sends the waiting message and the reason for a failure. Returns whether both are sent. */

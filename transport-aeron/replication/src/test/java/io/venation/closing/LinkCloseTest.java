@@ -99,10 +99,8 @@ final class LinkCloseTest extends CloseContract {
                     final JournalRepair repair = scene.subject(new JournalRepair(directory, control, Kernels.select()));
                     scene.thread(() -> repair.findDamage(0));
                 }),
-                Subject.of(LinkSource.class, scene -> agents(scene, scene::subject, scene::owner))
-                        .withCallback(),
-                Subject.of(LinkSink.class, scene -> agents(scene, scene::owner, scene::subject))
-                        .withCallback(),
+                Subject.of(LinkSource.class, scene -> agents(scene, true)).withCallback(),
+                Subject.of(LinkSink.class, scene -> agents(scene, false)).withCallback(),
                 Subject.of(LinkSite.class, LinkCloseTest::site),
                 Subject.of(Site.class, scene -> {
                             scene.uncloseableLength = Scene.DRIVER_LENGTH; // of its own plane
@@ -209,9 +207,9 @@ final class LinkCloseTest extends CloseContract {
                 false);
     }
 
-    private static void agents(
-            final Scene scene, final Consumer<AutoCloseable> serving, final Consumer<AutoCloseable> following)
-            throws Exception {
+    private static void agents(final Scene scene, final boolean closesSource) throws Exception {
+        final Consumer<AutoCloseable> serving = closesSource ? scene::subject : scene::owner;
+        final Consumer<AutoCloseable> following = closesSource ? scene::owner : scene::subject;
         final EmbeddedDriver driver = scene.owner(EmbeddedDriver.launch());
         final Path original = bytes(scene);
         final SessionEndpoint endpoint = SessionEndpoint.ipc();
@@ -226,9 +224,12 @@ final class LinkCloseTest extends CloseContract {
                 () -> endpoint,
                 new LinkSink.Options(copy, "b", false, false, Retention.ALL, _ -> {}));
         following.accept(sink);
-        Turns.until(() -> Files.exists(copy.resolve("control")), source, sink);
-        scene.thread(source::doWork);
-        scene.thread(sink::doWork);
+        try (JournalControl control = JournalControl.open(original)) {
+            Turns.until(() -> control.replicated(1) > 0, source, sink); // the sink has started its workers
+        }
+        // The callback of the subject runs first.
+        scene.thread(closesSource ? source::doWork : sink::doWork);
+        scene.thread(closesSource ? sink::doWork : source::doWork);
     }
 
     private static void site(final Scene scene) throws Exception {

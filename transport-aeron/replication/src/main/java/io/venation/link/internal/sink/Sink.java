@@ -1,5 +1,6 @@
 package io.venation.link.internal.sink;
 
+import io.venation.internal.Closing;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
@@ -19,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentTerminationException;
 
 /** Copies journals from one source: connects, maintains the journals, and gives up streams that cannot continue. One thread. */
@@ -297,8 +297,6 @@ public final class Sink implements AutoCloseable {
     /** Ends the session, and forces the journals to disk. */
     @Override
     public void close() {
-        disconnect();
-        CloseHelper.quietCloseAll(disks, scrub);
-        CloseHelper.quietCloseAll(streams);
+        Closing.all(this::disconnect, disks, scrub, () -> Closing.all(streams));
     }
 }
