@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /**
  * Tells all sites that one of them has given up an epoch. Its readers can move to any site, and know that epoch only by its number, which
@@ -19,7 +20,8 @@ public record Conflict(long epochNumber, long firstNumber, long timeMs) {
     private static final String PREFIX = ".conflict-";
 
     /** Stores this conflict, unless the epoch has one. */
-    public void store(final Path directory, final JournalView control, final UUID epochId) throws IOException {
+    public void store(final Path directory, final JournalView control, final UUID epochId, final Supplier<UUID> ids)
+            throws IOException {
         final SharedPosition position = SharedPosition.of(
                         firstNumber, control.state().epoch().id(), control.generation())
                 .with(new CommitNote("", Long.toString(epochNumber), timeMs, timeMs, false));
@@ -27,7 +29,7 @@ public record Conflict(long epochNumber, long firstNumber, long timeMs) {
                 .update(
                         position,
                         true,
-                        UUID::randomUUID,
+                        ids,
                         (stored, offered, siteId) -> stored == null ? offered.after(null, siteId) : stored);
     }
 

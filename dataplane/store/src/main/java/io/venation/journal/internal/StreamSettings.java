@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -75,7 +76,9 @@ public record StreamSettings(long start, Map<String, String> values) {
     }
 
     /** Gives an original the planned settings. A copy drops the plan, because another site has created the stream first. */
-    public static void adoptPlan(final Path directory, final JournalView control, final long nowMs) throws IOException {
+    public static void adoptPlan(
+            final Path directory, final JournalView control, final long nowMs, final Supplier<UUID> ids)
+            throws IOException {
         final Path plan = Consumers.directoryOf(directory, NAME).resolve(PLAN);
         if (!Files.exists(plan)) {
             return;
@@ -88,7 +91,7 @@ public record StreamSettings(long start, Map<String, String> values) {
                             SharedPosition.of(0, state.epoch().id(), control.generation())
                                     .with(note),
                             true,
-                            UUID::randomUUID,
+                            ids,
                             (stored, offered, siteId) -> stored == null ? offered.after(null, siteId) : stored);
         }
         Files.delete(plan);

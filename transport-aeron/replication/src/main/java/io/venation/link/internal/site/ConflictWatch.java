@@ -6,6 +6,7 @@ import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.source.SourceStream;
 import java.io.IOException;
+import java.util.UUID;
 
 /** Stores a {@link Conflict} for each epoch that a running site gives up. One thread. */
 final class ConflictWatch {
@@ -24,7 +25,8 @@ final class ConflictWatch {
                 final long fork = wasRead ? seen.lineage.fork(state.lineage, Epoch::firstNumber) : Long.MAX_VALUE / 2;
                 for (final Epoch left : seen.lineage.beyond(state.lineage)) {
                     if (left.number() >= state.lineage.epochs().getFirst().number()) { // a lineage forgets older ones
-                        new Conflict(left.number(), fork, nowMs).store(stream.directory, stream.control, left.id());
+                        new Conflict(left.number(), fork, nowMs)
+                                .store(stream.directory, stream.control, left.id(), UUID::randomUUID);
                     }
                 }
             }

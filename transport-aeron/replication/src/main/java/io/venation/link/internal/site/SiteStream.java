@@ -292,7 +292,7 @@ final class SiteStream implements AutoCloseable {
         }
         if (served != null && mayHavePlan) {
             StreamSettings.adoptPlan(
-                    directory, served.control, site.env.epochClock().time());
+                    directory, served.control, site.env.epochClock().time(), UUID::randomUUID);
             mayHavePlan = false;
         }
         if (served != null && (served.control.state().members == null) != (seat == null)) {
