@@ -6,7 +6,7 @@
 
   <groupId>io.venation</groupId>
   <artifactId>venation</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Venation</name>
   <description>A verified data plane: 12,288-byte lattice frames, hashed, sealed and verified at line rate</description>

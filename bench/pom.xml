@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.venation</groupId>
     <artifactId>venation</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>bench</artifactId>
   <description>The bench commands: JMH suites and comparisons with other libraries</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.venation</groupId>
     <artifactId>venation</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>hashing</artifactId>
   <description>BLAKE3, SHA-3 and R96 over whole frames: scalar, Vector API and native</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.venation</groupId>
     <artifactId>venation</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>transport-aeron</artifactId>
   <description>The modules streams, replication, node, kafka and cli in one jar, and the packages of the venation command</description>

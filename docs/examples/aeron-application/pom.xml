@@ -17,7 +17,7 @@
       <dependency>
         <groupId>io.venation</groupId>
         <artifactId>bom</artifactId>
-        <version>0.3.0</version>
+        <version>0.4.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -33,7 +33,7 @@ final class TutorialsTest {
 
     /** Other tests use the ports of the pages at the same time, and the benchmarks need not be exact. */
     private static final Map<String, String> REPLACEMENTS = Map.of(
-            "/opt/venation-0.3.0/lib", LIB.toString(),
+            "/opt/venation-0.4.0/lib", LIB.toString(),
             ":409", ":199",
             "--page 409", "--page 199",
             "--out before", "--out before --jvms 2 --rounds 1 --millis 2",
