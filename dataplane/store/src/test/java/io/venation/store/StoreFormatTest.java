@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the tables in docs/reference/formats with the schema. */
+/** Compares the tables in docs/internals/formats with the schema. */
 class StoreFormatTest {
     private static final Pattern ROW = Pattern.compile("\\| (\\w+) \\| (\\d+) \\| (\\d+) \\|");
 
@@ -79,7 +79,7 @@ class StoreFormatTest {
     }
 
     private static Iterable<String> table(final String message) throws IOException {
-        final Path formats = Path.of(System.getProperty("venation.root"), "docs/reference/formats");
+        final Path formats = Path.of(System.getProperty("venation.root"), "docs/internals/formats");
         final String text = String.join(
                 "\n",
                 Files.readString(formats.resolve("store.md")),

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Makes the datagrams that docs/reference/protocols shows. They belong to session 7, stream 10 and term 1. */
+/** Makes the datagrams that docs/internals/protocols shows. They belong to session 7, stream 10 and term 1. */
 public final class LineExamples {
     private static final int SESSION_ID = 7;
     private static final int STREAM_ID = 10;

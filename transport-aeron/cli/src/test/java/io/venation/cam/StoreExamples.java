@@ -7,7 +7,7 @@ import io.venation.receipt.Digest;
 import java.util.List;
 import java.util.function.Function;
 
-/** Makes the messages between holders that docs/reference/protocols shows. */
+/** Makes the messages between holders that docs/internals/protocols shows. */
 public final class StoreExamples {
     private StoreExamples() {}
 

@@ -84,7 +84,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Makes the bytes that docs/reference/formats, docs/reference/protocols and docs/reference/ledger-rules show, with the real code. Bytes with random ids come from the {@link Recording}, which
+ * Makes the bytes that docs/internals/formats, docs/internals/protocols and docs/internals/ledger-rules show, with the real code. Bytes with random ids come from the {@link Recording}, which
  * {@link Release010Test} opens with the real code.
  */
 final class FormatExamples {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares docs/reference/formats, docs/reference/protocols and docs/reference/ledger-rules with the code and the schemas. */
+/** Compares docs/internals/formats, docs/internals/protocols and docs/internals/ledger-rules with the code and the schemas. */
 class FormatPagesTest {
     private static final Path ROOT = Path.of(System.getProperty("venation.root"));
     private static final Pattern EXAMPLE = Pattern.compile("```hex (\\S+)\n(.*?)```", Pattern.DOTALL);
@@ -159,7 +159,7 @@ class FormatPagesTest {
 
     @Test
     void shouldListTheFirstLettersOfEachFile() throws IOException {
-        final String page = Files.readString(ROOT.resolve("docs/reference/formats/README.md"));
+        final String page = Files.readString(ROOT.resolve("docs/internals/formats/README.md"));
 
         final List<String> missing = schemas().values().stream()
                 .flatMap(text -> MAGIC.matcher(text).results())

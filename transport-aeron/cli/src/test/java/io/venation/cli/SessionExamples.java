@@ -28,7 +28,7 @@ import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Lets real clients and servers talk over IPC, and returns the control messages that docs/reference/protocols shows. They lack the handshake
+ * Lets real clients and servers talk over IPC, and returns the control messages that docs/internals/protocols shows. They lack the handshake
  * and the running digests, which depend on the random ids of Aeron's sessions.
  */
 final class SessionExamples implements AutoCloseable {

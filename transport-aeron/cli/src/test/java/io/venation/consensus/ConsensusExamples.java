@@ -8,7 +8,7 @@ import io.venation.receipt.Digest;
 import java.util.List;
 import java.util.function.Function;
 
-/** Makes the first block of an epoch and its messages, which docs/reference/protocols shows. */
+/** Makes the first block of an epoch and its messages, which docs/internals/protocols shows. */
 public final class ConsensusExamples {
     private final Scope scope;
     private final Block block;

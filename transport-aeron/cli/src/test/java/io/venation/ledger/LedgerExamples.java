@@ -25,7 +25,7 @@ import java.util.function.Function;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Computes the test vectors of docs/reference/ledger-rules with the real state machines.
+ * Computes the test vectors of docs/internals/ledger-rules with the real state machines.
  *
  * @param examples receives the name and the parts of each example.
  * @param signer   signs with the key of the founder.

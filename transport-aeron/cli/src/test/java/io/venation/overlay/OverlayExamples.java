@@ -8,7 +8,7 @@ import io.venation.receipt.Digest;
 import java.util.List;
 import java.util.function.Function;
 
-/** Makes the messages of the overlay that docs/reference/protocols shows. The node signs with {@code signer}. */
+/** Makes the messages of the overlay that docs/internals/protocols shows. The node signs with {@code signer}. */
 public record OverlayExamples(Digest network, Digest node, Function<Statement, Signature> signer) {
     private static final String ADDRESS = "10.0.0.1:40920";
 

@@ -170,7 +170,7 @@ class SecureConnectionTest {
         assertEquals("null", client.awaitEnd());
     }
 
-    /** A client that follows docs/reference/protocols, and offers its last TLS session again after the listener has removed its key. */
+    /** A client that follows docs/internals/protocols, and offers its last TLS session again after the listener has removed its key. */
     @Test
     void shouldDeriveTheDocumentedKeysAndResumeNoSession() throws Exception {
         final SSLContext context = clientContext();

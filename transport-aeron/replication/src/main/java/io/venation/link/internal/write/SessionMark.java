@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
  * Tells how much of one Aeron session is in the journal: all up to a position, and a count of further messages.
  *
  * <p>The bridge stores the mark before it offers a batch. After a kill, the length of the journal thus tells how many messages of that
- * batch were written. {@code docs/reference/formats/aeron-sessions.md} has the layout.
+ * batch were written. {@code docs/internals/formats/aeron-sessions.md} has the layout.
  */
 public final class SessionMark {
     public static final String FILE_NAME = "aeron-sessions";

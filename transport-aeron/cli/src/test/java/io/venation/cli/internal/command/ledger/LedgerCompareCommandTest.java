@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares records that the test writes as docs/reference/formats and docs/reference/protocols define them. */
+/** Compares records that the test writes as docs/internals/formats and docs/internals/protocols define them. */
 final class LedgerCompareCommandTest {
     private static final Digest NETWORK = new Digest(1, 2, 3, 4);
 

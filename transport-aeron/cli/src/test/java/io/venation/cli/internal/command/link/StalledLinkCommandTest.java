@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Shows a journal with one stalled site and one that works. The codes are those of docs/reference/formats/journal.md. */
+/** Shows a journal with one stalled site and one that works. The codes are those of docs/internals/formats/journal.md. */
 final class StalledLinkCommandTest {
     private static final long FRAMES_LOST = 3;
     private static final long UDP_THROUGH_NAT = 1_400L << 32 | 1_400L << 16 | 0b01_1101;
