@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034
-# Shared by .ci/lint and .ci/api, which run in the root of the repository. Downloads their tools on first use.
+# A part of .ci/lint, which runs in the root of the repository. Downloads its tools on first use.
 java=("${JAVA_HOME:?must name a JDK 25 or newer}/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC)
 tools='target/tools/*'
 

@@ -89,7 +89,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class FormatExamples {
     private static final byte[] HELLO = "hello".getBytes(UTF_8);
-    private static final long TIME_MS = ReleaseRecorder.TIME.toEpochMilli();
+    private static final long TIME_MS = Recording.TIME.toEpochMilli();
 
     private final Map<String, byte[]> examples = new TreeMap<>();
     private final FrameKernels kernels = Kernels.select();
@@ -199,10 +199,10 @@ final class FormatExamples {
     private void addObjects(final MemoryFrameStore store, final long memory) {
         final Digest hello = file(store, HELLO);
         final Digest snapshot = new SnapshotWriter(store, kernels, Suite.DEFAULT.digestAlgorithm())
-                .create("monday", hello, ReleaseRecorder.TIME)
+                .create("monday", hello, Recording.TIME)
                 .digest();
         final Digest withMode = new SnapshotWriter(store, kernels, Suite.DEFAULT.digestAlgorithm())
-                .create("spool", new DirectoryWriter(store).finish(), OptionalInt.of(01777), ReleaseRecorder.TIME)
+                .create("spool", new DirectoryWriter(store).finish(), OptionalInt.of(01777), Recording.TIME)
                 .digest();
         add("snapshot-with-mode", frame(store, withMode, memory));
         add("short-file", frame(store, hello, memory));
@@ -217,13 +217,13 @@ final class FormatExamples {
         final DirectoryWriter directory = new DirectoryWriter(store);
         for (int i = 1_000; i < 2_000; i++) {
             directory.add(
-                    new DirectoryEntry.File(ByteName.of("f" + i), 0644, ReleaseRecorder.TIME, HELLO.length, hello));
+                    new DirectoryEntry.File(ByteName.of("f" + i), 0644, Recording.TIME, HELLO.length, hello));
         }
         add(
                 "roots",
                 bytes(file(store, noise(4_000_000))),
                 bytes(directory.finish()),
-                bytes(maps.apply(maps.empty(), ReleaseRecorder.mapEntries())));
+                bytes(maps.apply(maps.empty(), Recording.mapEntries())));
     }
 
     private void addMerkleProof() {

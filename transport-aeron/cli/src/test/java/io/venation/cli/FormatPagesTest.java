@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares docs/internals/formats, docs/internals/protocols and docs/internals/ledger-rules with the code and the schemas. */
+/** Compares the specifications of formats, protocols and the rules of the ledger with the code and the schemas. */
 class FormatPagesTest {
     private static final Path ROOT = Path.of(System.getProperty("venation.root"));
     private static final Pattern EXAMPLE = Pattern.compile("```hex (\\S+)\n(.*?)```", Pattern.DOTALL);
@@ -43,8 +43,9 @@ class FormatPagesTest {
 
     private static String pages() throws IOException {
         final StringBuilder text = new StringBuilder();
-        for (final String folder : List.of("formats", "protocols", "ledger-rules")) {
-            try (Stream<Path> files = Files.list(ROOT.resolve("docs/reference").resolve(folder))) {
+        for (final String folder :
+                List.of("reference/formats", "internals/formats", "internals/protocols", "internals/ledger-rules")) {
+            try (Stream<Path> files = Files.list(ROOT.resolve("docs").resolve(folder))) {
                 for (final Path file : files.sorted().toList()) {
                     text.append(Files.readString(file)).append('\n');
                 }

@@ -1,19 +1,28 @@
 package io.venation.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.venation.tree.TreeBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * Contains the files that a release has written with {@link ReleaseRecorder}.
+ * Contains the files that release 0.1.0 has written, and the content that went into them.
  *
  * <pre>
  *   store/                     a closed store with the snapshots "monday" (a file tree) and "map" (an ordered map)
@@ -26,6 +35,47 @@ import java.util.zip.ZipInputStream;
  * @param files by their paths in the archive.
  */
 record Recording(Map<String, byte[]> files) {
+    static final Instant TIME = Instant.parse("2026-01-01T00:00:00Z");
+    static final int MAP_ENTRY_COUNT = 1_000;
+    static final int ORDER_COUNT = 6;
+
+    /** Creates the files of the snapshot. */
+    static Path fileTree(final Path root) throws IOException {
+        final Path directory = Files.createDirectories(root.resolve("directory"));
+        final String lines =
+                IntStream.range(0, 5_000).mapToObj(i -> "line " + i + "\n").collect(Collectors.joining());
+        setModeAndTime(Files.writeString(directory.resolve("lines.txt"), lines), "rw-r-----");
+        setModeAndTime(Files.writeString(root.resolve("hello.txt"), "hello"), "rw-r--r--");
+        setModeAndTime(Files.createFile(root.resolve("empty")), "rwx------");
+        Files.getFileAttributeView(
+                        Files.createSymbolicLink(root.resolve("link"), Path.of("hello.txt")),
+                        BasicFileAttributeView.class,
+                        LinkOption.NOFOLLOW_LINKS)
+                .setTimes(FileTime.from(TIME), null, null);
+        setModeAndTime(directory, "rwxr-x---");
+        setModeAndTime(root, "rwxr-xr-x");
+        return root;
+    }
+
+    private static void setModeAndTime(final Path path, final String mode) throws IOException {
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
+        Files.setLastModifiedTime(path, FileTime.from(TIME));
+    }
+
+    /** Returns the entries of the ordered map. It needs several nodes. */
+    static TreeBatch mapEntries() {
+        final TreeBatch batch = new TreeBatch();
+        for (int i = 0; i < MAP_ENTRY_COUNT; i++) {
+            batch.put(("key " + i).getBytes(UTF_8), ("value " + i).getBytes(UTF_8));
+        }
+        return batch;
+    }
+
+    /** Returns the payload of a frame in the journal. */
+    static String order(final int sequence) {
+        return "order " + sequence + "\n";
+    }
+
     /** Reads the archive of a release. */
     static Recording of(final String version) throws IOException {
         final Map<String, byte[]> files = new TreeMap<>();
@@ -53,12 +103,8 @@ record Recording(Map<String, byte[]> files) {
 
     /** Returns the messages of a stream. In the file, each follows its length, a big-endian u16. */
     List<byte[]> messages(final String path) {
-        return messages(files.get(path));
-    }
-
-    static List<byte[]> messages(final byte[] stream) {
         final List<byte[]> messages = new ArrayList<>();
-        final ByteBuffer rest = ByteBuffer.wrap(stream);
+        final ByteBuffer rest = ByteBuffer.wrap(files.get(path));
         while (rest.hasRemaining()) {
             final byte[] message = new byte[Short.toUnsignedInt(rest.getShort())];
             rest.get(message);

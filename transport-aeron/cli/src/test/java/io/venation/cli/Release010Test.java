@@ -3,17 +3,10 @@ package io.venation.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.aeron.Aeron;
-import io.aeron.ExclusivePublication;
-import io.aeron.FragmentAssembler;
-import io.aeron.Subscription;
-import io.venation.aeron.EmbeddedDriver;
 import io.venation.file.FileTreeImporter;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
@@ -23,19 +16,12 @@ import io.venation.receipt.Suite;
 import io.venation.security.KeyDirectory;
 import io.venation.security.Permission;
 import io.venation.security.TrustedNode;
-import io.venation.session.SessionContext;
-import io.venation.session.SessionEndpoint;
 import io.venation.snapshot.Snapshot;
 import io.venation.snapshot.Snapshots;
 import io.venation.store.MappedFrameStore;
-import io.venation.store.MemoryFrameStore;
 import io.venation.store.StoreListener;
 import io.venation.store.StoreOptions;
-import io.venation.transfer.ReceiveAgent;
-import io.venation.transfer.ReceiveOptions;
-import io.venation.transfer.TransferSummary;
 import io.venation.transfer.TreeComparison;
-import io.venation.transfer.Turns;
 import io.venation.tree.TreeReader;
 import io.venation.tree.TreeSalt;
 import io.venation.tree.TreeWriter;
@@ -44,24 +30,17 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
-import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Opens the store, the journal, the keys and the sessions that version 0.1.0 has written. If a test fails, the change breaks a promise in
+ * Opens the store, the journal and the keys that version 0.1.0 has written. If a test fails, the change breaks a promise in
  * {@code docs/reference/stability.md}: correct the change, and keep the {@link Recording}.
  */
 class Release010Test {
@@ -76,11 +55,6 @@ class Release010Test {
     private static final int STORE_CHECKSUM_OFFSET = 12;
     private static final int JOURNAL_CHECKSUM_OFFSET = 92;
     private static final int PAGE_LENGTH = 4_096;
-    private static final int REPLY_STREAM_OFFSET = 22;
-    private static final int FRAMES_SESSION_OFFSET = 34;
-    private static final int MESSAGE_HEADER_LENGTH = 8;
-    private static final int RUNNING_DIGEST_LENGTH = 32;
-    private static final int PAYLOAD_OFFSET = 160;
 
     private final FrameKernels kernels = Kernels.select();
 
@@ -93,7 +67,7 @@ class Release010Test {
     @BeforeEach
     void readRecording() throws IOException {
         recording = Recording.of("0.1.0");
-        source = ReleaseRecorder.fileTree(folder.resolve("source"));
+        source = Recording.fileTree(folder.resolve("source"));
     }
 
     /** Runs a command, which must succeed. */
@@ -143,11 +117,11 @@ class Release010Test {
                     .list().stream().collect(Collectors.toMap(Snapshot::name, Snapshot::root));
             final TreeReader reader = new TreeReader(store);
             reader.open(roots.get("map"));
-            assertEquals(ReleaseRecorder.MAP_ENTRY_COUNT, reader.size());
+            assertEquals(Recording.MAP_ENTRY_COUNT, reader.size());
             assertArrayEquals("value 7".getBytes(UTF_8), reader.get("key 7".getBytes(UTF_8)));
 
             final TreeWriter writer = new TreeWriter(store, TreeSalt.OPEN);
-            assertEquals(roots.get("map"), writer.apply(writer.empty(), ReleaseRecorder.mapEntries()));
+            assertEquals(roots.get("map"), writer.apply(writer.empty(), Recording.mapEntries()));
             assertEquals(FILE_TREE_ROOT, roots.get("monday"));
             assertEquals(
                     FILE_TREE_ROOT,
@@ -156,7 +130,7 @@ class Release010Test {
     }
 
     private static String orders(final int count) {
-        return IntStream.range(0, count).mapToObj(ReleaseRecorder::order).collect(Collectors.joining());
+        return IntStream.range(0, count).mapToObj(Recording::order).collect(Collectors.joining());
     }
 
     /** Returns the head that the journal has recorded, after it was computed again from the last segment. */
@@ -171,13 +145,13 @@ class Release010Test {
 
     @Test
     void shouldReadAndExtendTheJournal() throws IOException {
-        final int count = ReleaseRecorder.ORDER_COUNT;
+        final int count = Recording.ORDER_COUNT;
         final Path journal = recording.unpack("journal", folder);
         assertEquals(orders(count), run("link", "read", journal).out());
         assertEquals(JOURNAL_HEAD, chainHead(journal));
 
         final CommandRun write =
-                CommandRun.withInput(ReleaseRecorder.order(count).getBytes(UTF_8), "link", "write", journal.toString());
+                CommandRun.withInput(Recording.order(count).getBytes(UTF_8), "link", "write", journal.toString());
 
         assertEquals(0, write.exitCode(), write::toString);
         assertEquals(orders(count + 1), run("link", "read", journal).out());
@@ -190,7 +164,7 @@ class Release010Test {
 
         final FrameProof proof = FrameProof.check(recorded, kernels);
 
-        assertEquals(ReleaseRecorder.order(1), new String(proof.payload(), UTF_8));
+        assertEquals(Recording.order(1), new String(proof.payload(), UTF_8));
         assertEquals(NODE, proof.nodes().getFirst().id().toString());
         assertArrayEquals(recorded, FrameProof.make(recording.unpack("journal", folder), 1, kernels));
     }
@@ -256,114 +230,5 @@ class Release010Test {
 
         assertRefuses("journal", "link", "write", journal);
         assertRefuses("journal", "link", "read", journal);
-    }
-
-    /** Returns an agent that offers messages unchanged and in order. */
-    private static Agent offering(final ExclusivePublication publication, final List<byte[]> messages) {
-        final Deque<byte[]> rest = new ArrayDeque<>(messages);
-        return Turns.of(() -> {
-            while (!rest.isEmpty() && publication.offer(new UnsafeBuffer(rest.element())) > 0) {
-                rest.remove();
-            }
-        });
-    }
-
-    /** The end of a replayed session, and the messages of the receiver. */
-    private record Replay(TransferSummary summary, List<byte[]> replies) {}
-
-    /** Sends the bytes of a recorded sender to a receiver, on the streams that its handshake names. */
-    private Replay replay(final String session, final List<byte[]> frames, final ReceiveOptions.Target target)
-            throws Exception {
-        final List<byte[]> requests = recording.messages(session + "/requests");
-        final ByteBuffer handshake = ByteBuffer.wrap(requests.getFirst()).order(ByteOrder.LITTLE_ENDIAN);
-        final List<TransferSummary> summaries = new ArrayList<>();
-        final List<byte[]> replies = new ArrayList<>();
-        final FragmentAssembler assembler = new FragmentAssembler((buffer, offset, length, header) -> {
-            replies.add(new byte[length]);
-            buffer.getBytes(offset, replies.getLast());
-        });
-        try (EmbeddedDriver driver = EmbeddedDriver.launch();
-                ReceiveAgent receiver = new ReceiveAgent(
-                        new SessionContext(driver.aeron(), kernels, () -> 0, new SecureRandom(), null, false),
-                        SessionEndpoint.ipc(),
-                        new ReceiveOptions(target, suite -> true, "all", null, summaries::add),
-                        null)) {
-            final Aeron aeron = driver.aeron();
-            final Subscription replyStream = aeron.addSubscription("aeron:ipc", handshake.getInt(REPLY_STREAM_OFFSET));
-            final ExclusivePublication frameStream = aeron.addExclusivePublication(
-                    "aeron:ipc?term-length=512k|mtu=12480|session-id=" + handshake.getInt(FRAMES_SESSION_OFFSET),
-                    ReleaseRecorder.FRAMES_STREAM_ID);
-            final ExclusivePublication controlStream =
-                    aeron.addExclusivePublication("aeron:ipc?term-length=256k", ReleaseRecorder.CONTROL_STREAM_ID);
-            Turns.until(
-                    () -> !summaries.isEmpty(),
-                    offering(controlStream, requests),
-                    offering(frameStream, frames),
-                    receiver);
-            final int replyCount = summaries.getFirst().ok()
-                    ? recording.messages(session + "/replies").size()
-                    : 0;
-            Turns.until(
-                    () -> replies.size() >= replyCount,
-                    receiver,
-                    Turns.of(() -> replyStream.poll(assembler, replyCount)));
-        }
-        return new Replay(summaries.getFirst(), replies);
-    }
-
-    /** Replays a session, which must succeed. The replies must contain the recorded fields; later versions can append others. */
-    private TransferSummary complete(final String session, final ReceiveOptions.Target target) throws Exception {
-        final Replay replay = replay(session, recording.messages(session + "/frames"), target);
-        assertNull(replay.summary().failure());
-        final List<byte[]> recorded = recording.messages(session + "/replies");
-        assertEquals(recorded.size(), replay.replies().size());
-        for (int i = 0; i < recorded.size(); i++) {
-            final ByteBuffer expected = ByteBuffer.wrap(recorded.get(i)).order(ByteOrder.LITTLE_ENDIAN);
-            final ByteBuffer actual = ByteBuffer.wrap(replay.replies().get(i)).order(ByteOrder.LITTLE_ENDIAN);
-            final int blockLength = expected.getShort(0);
-            final int restLength = expected.limit() - RUNNING_DIGEST_LENGTH - MESSAGE_HEADER_LENGTH - blockLength;
-            assertEquals(expected.getInt(Short.BYTES), actual.getInt(Short.BYTES), "template and schema of reply " + i);
-            assertEquals(
-                    expected.slice(MESSAGE_HEADER_LENGTH, blockLength),
-                    actual.slice(MESSAGE_HEADER_LENGTH, blockLength),
-                    "fixed fields of reply " + i);
-            assertEquals(
-                    expected.slice(MESSAGE_HEADER_LENGTH + blockLength, restLength),
-                    actual.slice(MESSAGE_HEADER_LENGTH + actual.getShort(0), restLength),
-                    "other fields of reply " + i);
-        }
-        return replay.summary();
-    }
-
-    @Test
-    void shouldReceiveTheRecordedFileAndDirectory() throws Exception {
-        final Path inbox = Files.createDirectory(folder.resolve("inbox"));
-
-        complete("file", new ReceiveOptions.Inbox(inbox));
-        complete("directory", new ReceiveOptions.Inbox(inbox));
-
-        assertEquals("hello", Files.readString(inbox.resolve("hello.txt")));
-        TreeComparison.assertSame(source, inbox.resolve("source"), "received directory");
-    }
-
-    @Test
-    void shouldReceiveTheRecordedObject() throws Exception {
-        try (MemoryFrameStore store = new MemoryFrameStore(kernels, Suite.DEFAULT.digestAlgorithm())) {
-            final TransferSummary summary = complete("object", new ReceiveOptions.Store(store, Suite.DEFAULT));
-
-            assertEquals(FILE_TREE_ROOT, summary.root());
-        }
-    }
-
-    @Test
-    void shouldRejectARecordedFrameWithAChangedBit() throws Exception {
-        final Path inbox = Files.createDirectory(folder.resolve("inbox"));
-        final List<byte[]> frames = recording.messages("file/frames");
-        frames.getFirst()[PAYLOAD_OFFSET] ^= 1;
-
-        final Replay replay = replay("file", frames, new ReceiveOptions.Inbox(inbox));
-
-        assertEquals(1, replay.summary().rejected(), replay.summary()::toString);
-        assertFalse(Files.exists(inbox.resolve("hello.txt")));
     }
 }

@@ -38,12 +38,12 @@ final class SessionExamples implements AutoCloseable {
     private static final long SEED = 1;
 
     private final EmbeddedDriver driver = EmbeddedDriver.launch();
-    private final ReleaseRecorder.Tap requests;
-    private final ReleaseRecorder.Tap replies;
+    private final Tap requests;
+    private final Tap replies;
 
     private SessionExamples(final int controlStreamId) throws IOException {
-        requests = new ReleaseRecorder.Tap(driver.aeron(), controlStreamId);
-        replies = new ReleaseRecorder.Tap(driver.aeron(), (int) new Random(SEED).nextLong()); // as the client does
+        requests = new Tap(driver.aeron(), controlStreamId);
+        replies = new Tap(driver.aeron(), (int) new Random(SEED).nextLong()); // as the client does
     }
 
     /** Returns the requests for the position, the roots and a frame of a store, each followed by its reply. */
@@ -113,11 +113,11 @@ final class SessionExamples implements AutoCloseable {
         final UnsafeBuffer buffer = new UnsafeBuffer(message);
         final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, 0);
         return header.templateId() == DurableDecoder.TEMPLATE_ID
-                && new DurableDecoder().wrapAndApplyHeader(buffer, 0, header).next() == ReleaseRecorder.ORDER_COUNT;
+                && new DurableDecoder().wrapAndApplyHeader(buffer, 0, header).next() == Recording.ORDER_COUNT;
     }
 
     /** Returns the messages after the handshake, without their running digests. */
-    private static List<byte[]> bodies(final ReleaseRecorder.Tap tap) {
+    private static List<byte[]> bodies(final Tap tap) {
         return tap.messages().stream()
                 .skip(1)
                 .map(message -> Arrays.copyOf(message, message.length - ReceiptLayout.DIGEST_LENGTH))

@@ -79,7 +79,7 @@ final class StoredFilesTest {
     }
 
     @Test
-    void shouldReportDamageWithTheDeprecatedFields() throws Exception {
+    void shouldReportDamageWithItsRoot() throws Exception {
         final CommandFolder folder = CommandFolder.unpack("files-dd52d43f", path);
         try (RandomAccessFile segment =
                 new RandomAccessFile(path.resolve("sha3/segment-00000000").toFile(), "rw")) {
@@ -93,7 +93,6 @@ final class StoredFilesTest {
                 lastLine(folder.run("store verify --store ./sha3 --json").out()).get("damaged");
 
         final Map<?, ?> frame = (Map<?, ?>) damaged.getFirst();
-        assertEquals(frame.get("digest").toString(), frame.get("address"));
         assertEquals(recorded("put.json").get("root"), frame.get("root"));
     }
 

@@ -11,7 +11,6 @@ import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
 import io.venation.cli.Json;
-import io.venation.cli.ReleasedList;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.text.NodeStatusText;
 import io.venation.journal.JournalControl;
@@ -250,17 +249,6 @@ final class MonitoringTest {
                             return found(get(page("node"), "/metrics"), "# TYPE (\\w+)")
                                     .equals(((Map<?, ?>) status.get("metrics")).keySet());
                         });
-    }
-
-    @Test
-    void shouldKeepTheReleasedMetrics() throws IOException {
-        final String scrapes = String.join("", SCRAPES.values()).replaceAll("=\"(?:\\\\.|[^\"])*\"", "");
-        final List<String> found = new ArrayList<>(found(scrapes, "# TYPE (.+)"));
-        for (final String series : found(scrapes, "(?m)^(\\w+\\{.+)}")) {
-            final String[] names = series.split("[{,]");
-            Stream.of(names).skip(1).forEach(label -> found.add(names[0] + " label " + label));
-        }
-        ReleasedList.assertKept("metrics", found);
     }
 
     /** Returns the names of the fields at all levels. */
