@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Contains the values of metrics at one moment. One thread. */
 public final class Samples {
@@ -49,6 +50,21 @@ public final class Samples {
      */
     public void addAll(final Samples other) {
         other.values.forEach((metric, all) -> all.forEach((labels, value) -> add(metric, labels, value)));
+    }
+
+    /**
+     * Adds all values of another object, with one more label.
+     *
+     * @param other stays unchanged.
+     * @param label its name.
+     * @param text  its value.
+     */
+    public void addAll(final Samples other, final String label, final String text) {
+        other.values.forEach((metric, all) -> all.forEach((labels, value) -> {
+            final Map<String, String> more = new TreeMap<>(labels);
+            more.put(label, text);
+            add(metric, more, value);
+        }));
     }
 
     /**
