@@ -27,8 +27,7 @@ final class BenchStreamsTest {
     @ParameterizedTest
     @CsvSource({
         "latency --seconds 1 --rate 1000 --rounds 1, 4",
-        "handshake --seconds 1 --strangers 100 --rounds 1, 4",
-        "ipc --rounds 1 --millis 5 --sweep, 21"
+        "handshake --seconds 1 --strangers 100 --rounds 1, 4"
     })
     @Tag("long")
     void shouldPrintRowsOfLongerRuns(final String benchmark, final int rowCount)

@@ -47,7 +47,6 @@ final class BoundariesTest {
             "frame",
             "receipt",
             "seal",
-            "flow",
             "message",
             "ring",
             "store",

@@ -74,7 +74,7 @@ final class MissingFlagTest {
     /** Uses no class of the library itself, because it loads them anew after each error of an initializer. */
     static final class Caller {
         private static final String TYPES =
-                ".*io/venation/(frame|seal|receipt|ring|flow|message|journal|store|link|log|file|merkle|object|tree|snapshot|replica)/[A-Z]\\w*\\.class";
+                ".*io/venation/(frame|seal|receipt|ring|message|journal|store|link|log|file|merkle|object|tree|snapshot|replica)/[A-Z]\\w*\\.class";
 
         private final List<URL> urls = new ArrayList<>();
         private ClassLoader loader;

@@ -6,8 +6,10 @@ import io.venation.aeron.EncryptedReceiver;
 import io.venation.aeron.EncryptedSender;
 import io.venation.aeron.ExclusiveMessagePublication;
 import io.venation.aeron.FrameBatch;
+import io.venation.aeron.FrameHandler;
 import io.venation.aeron.FramePublication;
 import io.venation.aeron.FrameSubscription;
+import io.venation.aeron.FrameView;
 import io.venation.aeron.FreePort;
 import io.venation.aeron.LatticePlane;
 import io.venation.aeron.MessagePublication;
@@ -17,6 +19,8 @@ import io.venation.aeron.VerifyPool;
 import io.venation.message.MessageClaim;
 import io.venation.message.MessageHandler;
 import io.venation.metrics.Metrics;
+import io.venation.receipt.ReceiptFlyweight;
+import io.venation.seal.RejectReason;
 import io.venation.security.KeyDirectory;
 import io.venation.transfer.Turns;
 import java.io.IOException;
@@ -169,12 +173,19 @@ final class StreamCloseTest extends CloseContract {
             }
         });
         scene.thread(out::position, out::isConnected);
-        scene.thread(() -> in.poll(
-                (frame, _, _) -> {
-                    scene.callback();
-                    frame.buffer().getLong(0);
-                },
-                FrameBatch.LIMIT));
+        final FrameHandler handler = new FrameHandler() {
+            @Override
+            public void onFrame(final FrameView frame, final ReceiptFlyweight receipt, final long position) {
+                scene.callback();
+                frame.buffer().getLong(0);
+            }
+
+            @Override
+            public void onRejected(final long position, final RejectReason reason) {
+                throw new AssertionError(reason);
+            }
+        };
+        scene.thread(() -> in.poll(handler, FrameBatch.LIMIT));
     }
 
     private static void encrypted(

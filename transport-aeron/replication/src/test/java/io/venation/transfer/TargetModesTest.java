@@ -1,11 +1,9 @@
 package io.venation.transfer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.aeron.Publication;
 import io.venation.SmallProfile;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
@@ -22,10 +20,7 @@ import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionServer;
 import io.venation.store.MemoryFrameStore;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -163,19 +158,5 @@ class TargetModesTest {
         }
         assertEquals(2, warnings.size(), warnings::toString);
         warnings.forEach(line -> assertTrue(line.contains("spool: sticky dropped (mode 1777 becomes 755)"), line));
-    }
-
-    @Test
-    void shouldNameASenderOfTheRetiredProtocol() throws Exception {
-        final PrintStream err = System.err;
-        final ByteArrayOutputStream log = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
-        try (TestLink link = new TestLink(TestLink.Channel.UDP_1440, work);
-                Publication old = link.aeron().addExclusivePublication(link.sending.controlChannel(), 12_289)) {
-            Turns.until(() -> log.toString(StandardCharsets.UTF_8).contains("before 0.1.0"), link.receiver);
-            assertFalse(old.isConnected());
-        } finally {
-            System.setErr(err);
-        }
     }
 }

@@ -7,7 +7,7 @@ import io.venation.receipt.ReceiptFlyweight;
  * Receives frames one by one and controls the poll. Called on the polling thread. If a method throws, the poll
  * rethrows. The frame then counts as consumed, and no other frame is lost.
  */
-public interface ControlledFrameHandler extends ForwardingRejectHandler {
+public interface ControlledFrameHandler extends RejectHandler {
     /**
      * Receives a verified frame, in stream order.
      *

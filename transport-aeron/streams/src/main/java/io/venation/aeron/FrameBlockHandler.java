@@ -4,7 +4,7 @@ package io.venation.aeron;
  * Receives frames in blocks. Called on the polling thread. If a method throws, the poll rethrows. The block then counts
  * as consumed, and no other frame is lost.
  */
-public interface FrameBlockHandler extends ForwardingRejectHandler {
+public interface FrameBlockHandler extends RejectHandler {
     /**
      * Receives contiguous verified frames.
      *

@@ -6,7 +6,7 @@ import io.venation.receipt.ReceiptFlyweight;
  * Receives frames one by one. Called on the polling thread. If a method throws, the poll rethrows. The frame then
  * counts as consumed, and no other frame is lost.
  */
-public interface FrameHandler extends ForwardingRejectHandler {
+public interface FrameHandler extends RejectHandler {
     /**
      * Receives a verified frame, in stream order.
      *

@@ -6,7 +6,6 @@ import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.Subscription;
-import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
 import io.venation.aeron.internal.AeronClients;
 import io.venation.aeron.internal.AeronLibrary;
@@ -24,7 +23,6 @@ import io.venation.message.MessageLossHandler;
 import io.venation.message.internal.MessageSender;
 import io.venation.message.internal.SendingThread;
 import io.venation.metrics.Metrics;
-import io.venation.receipt.Suite;
 import io.venation.seal.FrameSealer;
 import io.venation.seal.FrameVerifier;
 import io.venation.security.DatagramKeys;
@@ -37,7 +35,6 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
-import org.agrona.concurrent.NanoClock;
 
 /**
  * Opens streams of verified messages or frames. This is the entry point for applications. A plane has one Aeron client and either
@@ -565,96 +562,5 @@ public final class LatticePlane implements AutoCloseable {
             }
         });
         return isDrained[0];
-    }
-
-    /**
-     * Contains the settings of a plane.
-     *
-     * @deprecated use {@link PlaneContext}.
-     */
-    @Deprecated
-    public static final class Context extends PlaneContext {
-        /** Creates the default settings. */
-        public Context() {}
-
-        @Override
-        public Context conclude() {
-            return (Context) super.conclude();
-        }
-
-        @Override
-        public Context aeronDirectoryName(final String value) {
-            return (Context) super.aeronDirectoryName(value);
-        }
-
-        @Override
-        public Context threadingMode(final ThreadingMode value) {
-            return (Context) super.threadingMode(value);
-        }
-
-        @Override
-        public Context mtuLength(final int value) {
-            return (Context) super.mtuLength(value);
-        }
-
-        @Override
-        public Context termLength(final int value) {
-            return (Context) super.termLength(value);
-        }
-
-        @Override
-        public Context windowLength(final int value) {
-            return (Context) super.windowLength(value);
-        }
-
-        @Override
-        public Context suite(final Suite value) {
-            return (Context) super.suite(value);
-        }
-
-        @Override
-        public Context verifyMode(final VerifyMode value) {
-            return (Context) super.verifyMode(value);
-        }
-
-        @Override
-        public Context sealWorkers(final int value) {
-            return (Context) super.sealWorkers(value);
-        }
-
-        @Override
-        public Context verifyWorkers(final int value) {
-            return (Context) super.verifyWorkers(value);
-        }
-
-        @Override
-        public Context requiresContinuity(final boolean value) {
-            return (Context) super.requiresContinuity(value);
-        }
-
-        @Override
-        public Context firstSequence(final long value) {
-            return (Context) super.firstSequence(value);
-        }
-
-        @Override
-        public Context claimDeadlineNs(final long value) {
-            return (Context) super.claimDeadlineNs(value);
-        }
-
-        @Override
-        public Context closeTimeoutNs(final long value) {
-            return (Context) super.closeTimeoutNs(value);
-        }
-
-        @Override
-        public Context errorHandler(final ErrorHandler value) {
-            return (Context) super.errorHandler(value);
-        }
-
-        @Override
-        public Context nanoClock(final NanoClock value) {
-            return (Context) super.nanoClock(value);
-        }
     }
 }

@@ -22,8 +22,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * Contains the settings of a plane. Each setting has a default. A system property replaces the default, and a
  * setter replaces both. {@link #conclude()} checks the settings; {@link #toString()} lists them.
  */
-@SuppressWarnings("deprecation")
-public sealed class PlaneContext implements Cloneable permits LatticePlane.Context {
+public final class PlaneContext implements Cloneable {
     /** System property of {@link #aeronDirectoryName()}. */
     public static final String AERON_DIRECTORY_PROPERTY = "venation.aeron.dir";
     /** System property of {@link #sharesDriver()}. */

@@ -172,16 +172,15 @@ final class EncryptedStreamTest {
     @Test
     void shouldConfirmFramesAfterAllStreamsAndTheReceiverHaveClosed() throws Exception {
         final EncryptedSender sender = connect();
-        final List<Byte> received = new ArrayList<>();
+        final Recorder received = new Recorder();
         try (FrameSubscription frames = receiver.addSubscription(11);
                 FramePublication publication = sender.addPublication(11)) {
-            assertTrue(publication.offer(new UnsafeBuffer(new byte[] {4}), 0, 1) > 0);
-            Turns.until(() ->
-                    frames.poll((frame, _, _) -> received.add(frame.buffer().getByte(0)), 1) == 1);
+            assertTrue(publication.offer(new UnsafeBuffer(new byte[] {4, 0, 0, 0, 0, 0, 0, 0}), 0, Long.BYTES) > 0);
+            Turns.until(() -> frames.poll(received.each, 1) == 1);
         }
         receiver.close();
         sender.close();
-        assertEquals(List.of((byte) 4), received);
+        assertEquals(List.of("frame 4"), received.take());
     }
 
     @Test

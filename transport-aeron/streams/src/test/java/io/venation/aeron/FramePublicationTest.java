@@ -76,7 +76,9 @@ final class FramePublicationTest {
         batch.markSealed();
         commit();
         image.skip(7);
-        Turns.until(() -> image.poll((_, receipt, _) -> assertEquals(7, receipt.sequence()), 1) == 1);
+        final Recorder received = new Recorder();
+        Turns.until(() -> image.poll(received.each, 1) == 1);
+        assertEquals(List.of(7L), received.sequences);
         assertEquals(Long.BYTES, publication.counters().payloadBytes());
     }
 

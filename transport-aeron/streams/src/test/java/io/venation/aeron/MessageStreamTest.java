@@ -348,12 +348,10 @@ final class MessageStreamTest {
                 FramePublication out = plane.addPublication(IPC, streamId)) {
             Turns.until(() -> out.offer(DATA, 0, 1) > 0);
             Turns.until(() -> out.offer(DATA, 0, 1) > 0);
-            Turns.until(() -> in.poll((frame, _, _) -> assertEquals(out.sessionId(), frame.sessionId()), 1) == 1);
-            Turns.until(() -> in.blockPoll(
-                            block ->
-                                    assertEquals(out.sessionId(), block.frame(0).sessionId()),
-                            1)
-                    == 1);
+            final Recorder recorder = new Recorder();
+            Turns.until(() -> in.poll(recorder.each, 1) == 1);
+            Turns.until(() -> in.blockPoll(recorder.blocks, 1) == 1);
+            assertEquals(List.of(out.sessionId(), out.sessionId()), recorder.sessionIds);
         }
     }
 }

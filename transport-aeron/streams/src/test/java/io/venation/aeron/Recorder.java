@@ -11,6 +11,10 @@ import java.util.function.Supplier;
 final class Recorder {
     final List<String> events = new ArrayList<>();
     final List<Long> positions = new ArrayList<>();
+    /** Of the frames that {@link #each} has received. */
+    final List<Long> sequences = new ArrayList<>();
+
+    final List<Integer> sessionIds = new ArrayList<>();
     /** Supplies the results of the controlled handler. */
     Supplier<Action> answer = () -> Action.CONTINUE;
     /** Runs after a message is recorded, and may throw. */
@@ -20,6 +24,7 @@ final class Recorder {
         @Override
         public void onFrame(final FrameView frame, final ReceiptFlyweight receipt, final long position) {
             add(frame, (int) receipt.payloadLength(), position);
+            sequences.add(receipt.sequence());
             afterwards.run();
         }
 
@@ -65,6 +70,7 @@ final class Recorder {
         events.add("frame "
                 + (payloadLength < Long.BYTES ? -payloadLength : frame.buffer().getLong(0)));
         positions.add(position);
+        sessionIds.add(frame.sessionId());
     }
 
     private void reject(final long position, final RejectReason reason) {

@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -30,7 +29,6 @@ public final class DatagramInput {
     /** Null if the socket is not encrypted. */
     private final DatagramCipher cipher;
 
-    private final BiConsumer<ByteBuffer, InetSocketAddress> onUndecrypted;
     /** Null while each datagram takes a system call. */
     private volatile ReceiveBatch batch;
 
@@ -40,16 +38,13 @@ public final class DatagramInput {
     /**
      * Creates an input without batches.
      *
-     * @param single        receives one datagram through the JDK.
-     * @param keys          null if the socket is not encrypted.
-     * @param onUndecrypted sees at least those datagrams that are not encrypted, up to the position of the buffer.
+     * @param single receives one datagram through the JDK.
+     * @param keys   null if the socket is not encrypted.
      */
     public DatagramInput(
             final Function<ByteBuffer, InetSocketAddress> single,
             final DatagramKeys keys,
-            final MediaDriver.Context context,
-            final BiConsumer<ByteBuffer, InetSocketAddress> onUndecrypted) {
-        this.onUndecrypted = onUndecrypted;
+            final MediaDriver.Context context) {
         socket = new SocketPoll(
                 buffer -> receivesBatches() ? batch.fill() : single.apply(buffer),
                 context.receiverCachedNanoClock(),
@@ -119,37 +114,21 @@ public final class DatagramInput {
             if (!batch.hasWaiting() && (turnCount >= TURN_LIMIT || socket.apply(buffer) == null)) {
                 return null;
             }
-            drain(batch, buffer);
+            drain(batch);
         }
-        final InetSocketAddress source = plain.take(buffer);
-        if (cipher == null) {
-            onUndecrypted.accept(buffer, source);
-        }
-        return source;
+        return plain.take(buffer);
     }
 
-    private void drain(final ReceiveBatch from, final ByteBuffer scratch) {
+    private void drain(final ReceiveBatch from) {
         for (int room; from.hasWaiting() && (room = plain.room(from)) > 0; ) {
             final int addedCount = plain.add(from, room);
-            if (addedCount == 0) {
-                final int length = Math.min(from.length(), scratch.capacity());
-                onUndecrypted.accept(
-                        scratch.clear()
-                                .put(0, from.bytes(), from.offset(), length)
-                                .position(length),
-                        from.source());
-            }
             turnCount += Math.max(1, addedCount);
             from.remove(Math.max(1, addedCount));
         }
     }
 
     private InetSocketAddress readSingle(final ByteBuffer buffer) {
-        final InetSocketAddress source = turnCount++ < TURN_LIMIT ? socket.apply(buffer) : null;
-        if (source != null) {
-            onUndecrypted.accept(buffer, source);
-        }
-        return source;
+        return turnCount++ < TURN_LIMIT ? socket.apply(buffer) : null;
     }
 
     public void free() {

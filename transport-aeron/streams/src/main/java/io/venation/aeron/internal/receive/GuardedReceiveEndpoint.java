@@ -69,7 +69,6 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
 
     private final ReceiveGuard guard;
     private final DatagramInput input;
-    private final RetiredStreams retired = new RetiredStreams();
     private final DatagramCipher cipher;
     private final boolean isBetweenNodes;
     private final NanoClock clock;
@@ -113,7 +112,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         super(channel, dispatcher, status, context);
         this.guard = guard;
         clock = context.receiverCachedNanoClock();
-        input = new DatagramInput(super::receive, keys, context, this::reportRetired);
+        input = new DatagramInput(super::receive, keys, context);
         cipher = input.cipher();
         mayOpenBatch = guard.nodes() == null;
         isBetweenNodes = guard.nodes() != null && keys == guard.nodes().keys();
@@ -148,16 +147,6 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     public void removeDestination(final int transportIndex) {
         SocketWait.unwatch(destination(transportIndex).receiveDatagramChannel(), context);
         super.removeDestination(transportIndex);
-    }
-
-    @Override
-    public int incRefToStream(final int streamId) {
-        return retired.onSubscriptions(streamId, super.incRefToStream(streamId));
-    }
-
-    @Override
-    public int decRefToStream(final int streamId) {
-        return retired.onSubscriptions(streamId, super.decRefToStream(streamId));
     }
 
     /** Adds an image. Called before the driver creates it. */
@@ -272,13 +261,6 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
                 && arrived.version() == HeaderFlyweight.CURRENT_VERSION
                 && (arrived.headerType() == HeaderFlyweight.HDR_TYPE_DATA
                         || ParityLayout.isParity(arrived.headerType()));
-    }
-
-    /** Reports a datagram of a retired protocol, because the cipher or Aeron drops it without a message. */
-    private void reportRetired(final ByteBuffer datagram, final InetSocketAddress source) {
-        if (retired.isAnnouncedBy(datagram)) {
-            guard.refused(source, RetiredStreams.REASON);
-        }
     }
 
     /** Returns whether this endpoint decrypts datagrams that Aeron receives at one of several addresses. */
