@@ -36,6 +36,7 @@
     <module>bench</module>
     <module>transport-aeron/src/it/embedding</module>
     <module>transport-aeron/src/it/streams</module>
+    <module>transport-aeron/src/it/site</module>
   </modules>
 
   <properties>
@@ -52,6 +53,7 @@
     <chronicle.version>2026.4</chronicle.version>
     <sbe.version>1.38.1</sbe.version>
     <jmh.version>1.37</jmh.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <ratis.version>3.3.0</ratis.version>
     <jcstress.version>0.16</jcstress.version>
     <test.flags>@${venation.root}/.config/jvm.options @${venation.root}/.config/command.options</test.flags>
@@ -132,11 +134,22 @@
         <artifactId>jackson-jr-objects</artifactId>
         <version>2.22.1</version>
       </dependency>
-      <!-- the official client of Prometheus: its data model, and the text formats of Prometheus and OpenMetrics -->
+      <!-- decodes typed files by their byte order mark -->
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>2.22.0</version>
+      </dependency>
+      <!-- the official client of Prometheus: its registry, and the text formats of Prometheus and OpenMetrics -->
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-model</artifactId>
+        <version>${prometheus.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-        <version>1.10.0</version>
+        <version>${prometheus.version}</version>
       </dependency>
       <!-- logging facade of the libraries and of ours; slf4j-simple is the binding of tests and of the command -->
       <dependency>

@@ -30,6 +30,17 @@
       <groupId>io.venation</groupId>
       <artifactId>dataplane-protocols</artifactId>
     </dependency>
+    <!-- Maven can reach dataplane-store through replication, which excludes this. The analytics report to their makers. -->
+    <dependency>
+      <groupId>net.openhft</groupId>
+      <artifactId>chronicle-bytes</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>net.openhft</groupId>
+          <artifactId>chronicle-analytics</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.aeron</groupId>
       <artifactId>aeron-archive</artifactId>

@@ -25,9 +25,21 @@
       <groupId>io.venation</groupId>
       <artifactId>transport-aeron-streams</artifactId>
     </dependency>
+    <!-- Only the writer of a store needs Chronicle. An application that has one depends on dataplane-store itself. -->
     <dependency>
       <groupId>io.venation</groupId>
       <artifactId>dataplane-store</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>net.openhft</groupId>
+          <artifactId>chronicle-bytes</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>net.openhft</groupId>
+      <artifactId>chronicle-bytes</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.jr</groupId>

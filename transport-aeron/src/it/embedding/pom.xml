@@ -52,7 +52,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <!-- the application gets these eleven jars and no others -->
+                  <!-- the application gets these jars and no others -->
                   <excludes>
                     <exclude>*</exclude>
                   </excludes>
@@ -68,6 +68,9 @@
                     <include>io.aeron:aeron-driver</include>
                     <include>org.bouncycastle:bcprov-jdk18on</include>
                     <include>org.slf4j:slf4j-api</include>
+                    <include>commons-io:commons-io</include>
+                    <include>io.prometheus:prometheus-metrics-model</include>
+                    <include>io.prometheus:prometheus-metrics-config</include>
                   </includes>
                 </bannedDependencies>
               </rules>

@@ -14,13 +14,11 @@ import io.venation.hashing.Kernels;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeDirectory;
 import io.venation.host.VenationNode;
-import io.venation.journal.Retention;
 import io.venation.ledger.OrderedMap;
 import io.venation.ledger.Outcome;
-import io.venation.link.Acknowledgement;
-import io.venation.link.LinkConsumer;
-import io.venation.link.LinkEnd;
-import io.venation.link.LinkMessageWriter;
+import io.venation.log.Cursor;
+import io.venation.log.Position;
+import io.venation.log.Site;
 import io.venation.message.MessageHandler;
 import io.venation.message.MessageLimits;
 import io.venation.object.ObjectReader;
@@ -58,7 +56,7 @@ final class ArtifactUses {
                 case "dataplane-core" -> ring();
                 case "dataplane-store" -> store(directory);
                 case "transport-aeron-streams" -> stream(keys(directory, address), address);
-                case "transport-aeron-replication" -> link(keys(directory, address), address, directory);
+                case "transport-aeron-replication" -> link(directory, Integer.parseInt(args[1]));
                 case "transport-aeron-node" -> ledger(directory, address);
                 default -> throw new IllegalArgumentException("no program uses " + artifact);
             };
@@ -85,7 +83,7 @@ final class ArtifactUses {
     /** Both ends use one key, which trusts itself. */
     private static KeyDirectory keys(final Path directory, final String address) throws IOException {
         final KeyDirectory keys = new KeyDirectory(directory.resolve("keys"));
-        keys.trust("self", keys.key().id(), address, "publish:1", "read:orders");
+        keys.trust("self", keys.key().id(), address, "publish:1");
         return keys;
     }
 
@@ -111,25 +109,23 @@ final class ArtifactUses {
         return text.toString();
     }
 
-    private static String link(final KeyDirectory keys, final String address, final Path directory)
-            throws IOException, InterruptedException {
-        final Path orders = directory.resolve("orders");
-        final Path copy = directory.resolve("copy");
-        try (LinkMessageWriter writer = LinkMessageWriter.open(orders, new Acknowledgement.Durable(), Retention.ALL)) {
-            while (writer.offer(new UnsafeBuffer(TEXT), 0, TEXT.length) < 0) {
-                Thread.onSpinWait();
-            }
-        }
-        try (LatticePlane here = plane();
-                LatticePlane there = plane();
-                LinkEnd _ = LinkEnd.source(here, keys, address, orders);
-                LinkEnd sink = LinkEnd.sink(there, keys, "self", copy)) {
-            sink.awaitCaughtUp(Duration.ofMinutes(2));
-        }
+    private static String link(final Path directory, final int port) throws Exception {
+        final String here = "127.0.0.1:" + port;
+        final String there = "127.0.0.1:" + (port + 1);
+        final KeyDirectory keysOfA = new KeyDirectory(directory.resolve("keys-a"));
+        final KeyDirectory keysOfB = new KeyDirectory(directory.resolve("keys-b"));
+        keysOfA.trust("b", keysOfB.key().id(), there, "read:orders", "promote:orders");
+        keysOfB.trust("a", keysOfA.key().id(), here, "read:orders", "promote:orders");
+        final Site.Builder original =
+                Site.builder(directory.resolve("a")).keys(keysOfA).listen(here);
+        final Site.Builder copy =
+                Site.builder(directory.resolve("b")).keys(keysOfB).listen(there);
         final StringBuilder text = new StringBuilder();
-        try (LinkConsumer consumer = LinkConsumer.open(copy, "reader")) {
-            consumer.messages().poll(into(text), 1);
-            consumer.commit();
+        try (Site a = original.peer("b").create(true).start();
+                Site b = copy.peer("a").start();
+                Cursor cursor = b.log("orders").read(Position.START)) {
+            a.log("orders").append(TEXT).get();
+            cursor.poll(into(text), Duration.ofMinutes(2));
         }
         return text.toString();
     }

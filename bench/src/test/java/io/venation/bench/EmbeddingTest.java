@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.aeron.LatticePlane;
+import io.venation.cli.ReservedPorts;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.Kernels;
 import io.venation.store.MappedFrameStore;
@@ -38,10 +39,15 @@ import org.junit.jupiter.api.io.TempDir;
 class EmbeddingTest {
     private static final String CLASS_PATH =
             System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+    private static final String WITHOUT_CHRONICLE = Arrays.stream(CLASS_PATH.split(File.pathSeparator))
+            .filter(entry -> !entry.matches(".*/(chronicle-|posix-|jnr-|jffi-)[^/]*"))
+            .collect(Collectors.joining(File.pathSeparator));
+    private static final String FLAG_OF_AGRONA = "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED";
     private static final Pattern FLAG = Pattern.compile("--add-\\S+=java\\.base/\\S+");
     /** Jars that a store, a plane and a node need. The JVM refuses them if two have the same package. */
     private static final Pattern NEEDED = Pattern.compile(
             ".*/(native|hashing|dataplane|tuning|transport-aeron)/target/[^/]*|.*/(agrona|aeron-|slf4j-api"
+                    + "|commons-io|prometheus-metrics-(model|config)"
                     + "|bcprov|chronicle-core|chronicle-bytes|posix|jnr-|jffi|jna|asm)[^/]*\\.jar");
 
     @TempDir
@@ -124,7 +130,7 @@ class EmbeddingTest {
                         io.venation.store.MappedFrameStore store,
                         io.venation.ledger.OrderedMap protocols,
                         io.venation.aeron.LatticePlane streams,
-                        io.venation.link.LinkSource replication,
+                        io.venation.log.Site replication,
                         io.venation.host.VenationNode node,
                         io.venation.cli.VenationCommand cli) {}
                 """);
@@ -180,23 +186,43 @@ class EmbeddingTest {
 
     @Test
     void shouldNeedChronicleOnlyForAStore() throws Exception {
-        final String classPath = Arrays.stream(CLASS_PATH.split(File.pathSeparator))
-                .filter(entry -> !entry.contains("chronicle-"))
-                .collect(Collectors.joining(File.pathSeparator));
-        final List<String> lines =
-                run(List.of("-cp", classPath), List.of("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED"));
+        final List<String> lines = run(List.of("-cp", WITHOUT_CHRONICLE), List.of(FLAG_OF_AGRONA));
         assertTrue(lines.getFirst().contains("needs the library net.openhft:chronicle-bytes"), lines::toString);
         assertEquals("1 stream", lines.getLast());
     }
 
-    /** Returns the lines that the application printed to standard output. Libraries log to standard error. */
+    /** The projects in {@code transport-aeron/src/it} check that Maven gives such applications neither library. */
+    @Test
+    void shouldRunASiteWithoutChronicleAndJnr() throws Exception {
+        final int port;
+        try (ReservedPorts ports = new ReservedPorts(0)) {
+            port = ports.first();
+        }
+        assertEquals(
+                List.of("transport-aeron-replication: hello"),
+                java(List.of(
+                        FLAG_OF_AGRONA,
+                        "-cp",
+                        WITHOUT_CHRONICLE,
+                        ArtifactUses.class.getName(),
+                        folder.toString(),
+                        Integer.toString(port),
+                        "transport-aeron-replication")));
+    }
+
     private List<String> run(final List<String> path, final List<String> flags) throws Exception {
+        final List<String> arguments = new ArrayList<>(flags);
+        arguments.addAll(path);
+        arguments.addAll(
+                List.of(Application.class.getName(), folder.resolve("store").toString()));
+        return java(arguments);
+    }
+
+    /** Returns the lines that the application printed to standard output. Libraries log to standard error. */
+    private List<String> java(final List<String> arguments) throws Exception {
         final List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(flags);
-        command.addAll(path);
-        command.addAll(
-                List.of(Application.class.getName(), folder.resolve("store").toString()));
+        command.addAll(arguments);
         final Path errors = folder.resolve("errors");
         final Process process =
                 new ProcessBuilder(command).redirectError(errors.toFile()).start();
