@@ -33,6 +33,10 @@
       <groupId>io.aeron</groupId>
       <artifactId>aeron-driver</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-model</artifactId>
+    </dependency>
     <!-- only for the ledger: an application that uses it adds aeron-cluster -->
     <dependency>
       <groupId>io.aeron</groupId>

@@ -42,6 +42,10 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-model</artifactId>
+    </dependency>
     <!-- only for applications that export metrics -->
     <dependency>
       <groupId>io.prometheus</groupId>

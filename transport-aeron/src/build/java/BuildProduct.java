@@ -107,8 +107,8 @@ final class BuildProduct {
     }
 
     /**
-     * Keeps only the classes that Ed25519 signatures need. Without this, the first signature takes 0.6 s, because the JVM
-     * checks the signature of the whole jar, and its cache takes no classes from signed jars.
+     * Keeps only the classes that Ed25519 signatures, certificates and PEM need. Without this, the first signature takes
+     * 0.6 s, because the JVM checks the signature of the whole jar, and its cache takes no classes from signed jars.
      */
     private static byte[] reduce(final Path jar) throws IOException {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
