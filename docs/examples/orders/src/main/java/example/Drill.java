@@ -1,7 +1,6 @@
 package example;
 
 import io.venation.link.LinkMessageReader;
-import io.venation.link.LinkSite;
 import io.venation.security.KeyDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -81,6 +80,12 @@ public final class Drill {
                     .start();
         }
 
+        /** Types a command, and waits until the service has done it. */
+        void command(final String line) throws Exception {
+            process.outputWriter().append(line).append('\n').flush();
+            await(() -> Files.readString(home.resolve("log")).contains("done: " + line));
+        }
+
         /** Does what {@code kill -9} does. */
         void kill() throws InterruptedException {
             if (process != null) {
@@ -119,7 +124,7 @@ public final class Drill {
                 .toList();
         awaitOrders("A is the original");
 
-        LinkSite.promote(b.journal, false, TIMEOUT); // as `venation link promote` does
+        b.command("promote");
         awaitOrders("switchover to B");
 
         b.kill();
@@ -130,7 +135,7 @@ public final class Drill {
         await(() -> post(b, "lonely") == null && read(b.journal).contains("lonely"));
         b.kill();
         a.start(b);
-        LinkSite.promote(a.journal, true, TIMEOUT); // as `venation link promote --force` does
+        a.command("fail over");
         b.start(a);
         awaitOrders("failover to A, which lacks the last orders of B");
         require(read(b.journal.resolve("tail-1")).contains("lonely"), "B has not rewound");

@@ -32,9 +32,26 @@ public final class OrderService {
             http.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
             http.createContext("/order/", exchange -> answer(log, exchange));
             http.start();
+            Thread.ofVirtual().start(() -> obey(log));
             follow(log);
         } finally {
             http.stop(0);
+        }
+    }
+
+    /** Runs the operator's commands from standard input. */
+    private static void obey(final Log log) {
+        for (String line = IO.readln(); line != null; line = IO.readln()) {
+            try {
+                switch (line.strip()) {
+                    case "promote" -> log.promote();
+                    case "fail over" -> IO.println(log.failOver()); // names the orders that are given up
+                    default -> throw new IOException("type promote or fail over");
+                }
+                IO.println("done: " + line);
+            } catch (final IOException | InterruptedException e) {
+                IO.println("failed: " + e.getMessage());
+            }
         }
     }
 

@@ -1,13 +1,13 @@
 package io.venation.cli;
 
+import io.venation.Halves;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.codec.link.DurableDecoder;
 import io.venation.codec.link.FollowRequestDecoder;
 import io.venation.codec.link.MessageHeaderDecoder;
 import io.venation.hashing.Kernels;
 import io.venation.journal.Retention;
-import io.venation.link.LinkSink;
-import io.venation.link.LinkSource;
+import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.peer.ServeAgent;
 import io.venation.peer.ServeOptions;
 import io.venation.peer.StoreClient;
@@ -80,14 +80,14 @@ final class SessionExamples implements AutoCloseable {
     /** Returns the request of a new sink, the reply, and the report that the sink has all frames of a journal. */
     static List<byte[]> link(final Path journal, final Path copy) throws Exception {
         try (SessionExamples session = new SessionExamples(LINK_STREAM_ID);
-                LinkSource source = new LinkSource(
+                LinkAgent source = Halves.source(
                         session.context(),
                         SessionEndpoint.ipc(),
-                        new LinkSource.Options(journal, Retention.ALL, MTU, publication -> null, line -> {}));
-                LinkSink sink = new LinkSink(
+                        new Halves.Served(journal, Retention.ALL, MTU, publication -> null, line -> {}));
+                LinkAgent sink = Halves.sink(
                         session.context(),
                         SessionEndpoint::ipc,
-                        new LinkSink.Options(copy, "site-b", false, false, Retention.ALL, line -> {}))) {
+                        new Halves.Copied(copy, "site-b", false, false, Retention.ALL, line -> {}))) {
             Turns.until(
                     () -> !bodies(session.replies).isEmpty()
                             && bodies(session.requests).stream().anyMatch(SessionExamples::reportsAll),

@@ -29,7 +29,7 @@ import org.agrona.concurrent.SystemNanoClock;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes messages to the journal of a stream. A {@link LinkSource} in any process sends it to other sites.
+ * Writes messages to the journal of a stream. A site in any process sends it to other sites.
  *
  * <pre>
  *   any threads ── offer ──► queue ── writing thread ──► journal ── commit thread ──► fsync

@@ -25,7 +25,7 @@ import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes to the journal of a byte stream. A {@link LinkSource} in any process sends it to other sites. For messages, use
+ * Writes to the journal of a byte stream. A site in any process sends it to other sites. For messages, use
  * {@link LinkMessageWriter}.
  *
  * <p>One thread offers frames. Another one runs {@link #commit()}, so that {@link #offer} waits for the disk only if that

@@ -11,6 +11,7 @@ import io.venation.link.StreamStatus.Peer;
 import io.venation.link.StreamStatus.Relation;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.wire.Dialect;
+import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.message.internal.StreamEnd;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ final class PeerSurvey implements AutoCloseable {
                             || entry.confirmed() > 0
                             || (relation == Relation.SOURCE
                                     && !Dialect.of(entry.protocol()).hasEpochs()),
-                    alert == null ? "" : alert.text(entry.name(), LinkSource.streamName(directory)),
+                    alert == null ? "" : alert.text(entry.name(), LinkProtocol.streamName(directory)),
                     Dialect.lacks(entry)));
         }
         return List.copyOf(peers);

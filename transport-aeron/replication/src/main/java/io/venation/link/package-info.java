@@ -2,11 +2,11 @@
  * Replicates a stream of frames to other sites, durably and in order.
  *
  * <pre>
- *  LinkWriter ─► journal ─► LinkSource ══ sealed frames ══► LinkSink ─► journal ─► LinkReader
- *                               ◄── Durable: next sequence and chain head ──┘
+ *  writer ─► journal ─► source ══════ sealed frames ══════► sink ─► journal ─► reader
+ *                          ◄── Durable: next sequence and chain head ──┘
  * </pre>
  *
- * <p>For messages, {@link io.venation.link.LinkMessageWriter} and {@link io.venation.link.LinkMessageReader} are the two ends.
+ * <p>{@link io.venation.log.Site} runs the source and the sinks of a site. For messages, {@link io.venation.link.LinkMessageWriter} and {@link io.venation.link.LinkMessageReader} are the two ends.
  * {@link io.venation.link.LinkConsumer} keeps the position of a reader.
  *
  * <p>A frame is sealed once, when it is written. All copies of the journal have equal segments. The sink connects, names

@@ -10,7 +10,7 @@ import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlSignal;
-import io.venation.link.LinkEnd;
+import io.venation.link.internal.aeron.LinkThread;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.store.StoreException;
 import java.io.IOException;
@@ -69,7 +69,7 @@ final class Keeper implements AutoCloseable {
 
     private final Path directory;
     private final Settings settings;
-    private final LinkEnd link;
+    private final LinkThread link;
     private final WakingThread thread = new WakingThread("venation-log", Loops.lasting(this::run));
     private final ControlSignal.Listener listener = this::onChange;
     private final AtomicLong requestedTurn = new AtomicLong();
@@ -87,7 +87,7 @@ final class Keeper implements AutoCloseable {
     /** Of the first journal that this log has seen, or null. */
     private UUID streamId;
 
-    Keeper(final Path directory, final Settings settings, final LinkEnd link) {
+    Keeper(final Path directory, final Settings settings, final LinkThread link) {
         this.directory = directory;
         this.settings = settings;
         this.link = link;

@@ -8,9 +8,9 @@ import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.Acknowledgement;
 import io.venation.link.LinkConsumer;
-import io.venation.link.LinkEnd;
 import io.venation.link.LinkMessageReader;
 import io.venation.link.StreamStatus;
+import io.venation.link.internal.aeron.LinkThread;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.scrub.Verification;
 import io.venation.link.internal.site.Promotion;
@@ -61,11 +61,11 @@ public final class Log {
     final Settings settings;
     final Keeper keeper;
 
-    private final LinkEnd link;
+    private final LinkThread link;
     private final Set<Cursor> cursors = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
-    Log(final Path directory, final Settings settings, final LinkEnd link) {
+    Log(final Path directory, final Settings settings, final LinkThread link) {
         this.directory = directory;
         this.settings = settings;
         this.link = link;
@@ -322,12 +322,18 @@ public final class Log {
 
     private String promote(final boolean isForced) throws IOException, InterruptedException {
         requireJournal();
+        final String outcome = promote(directory, isForced, settings);
+        keeper.awaitTurn();
+        return outcome;
+    }
+
+    static String promote(final Path directory, final boolean isForced, final Settings settings)
+            throws IOException, InterruptedException {
         final Promotion.Result result;
         try (Promotion promotion = new Promotion(directory, isForced, Kernels.select(), SystemEpochClock.INSTANCE)) {
             promotion.requireService();
             result = promotion.await(Duration.ofNanos(Math.max(PROMOTION_NS, settings.timeoutNs())));
         }
-        keeper.awaitTurn();
         return Stream.concat(Stream.of(result.missing()), result.warnings().stream())
                 .filter(line -> !line.isEmpty())
                 .collect(Collectors.joining("\n"));

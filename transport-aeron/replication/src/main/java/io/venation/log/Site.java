@@ -1,5 +1,6 @@
 package io.venation.log;
 
+import io.venation.aeron.ChannelKeys;
 import io.venation.aeron.LatticePlane;
 import io.venation.aeron.PlaneContext;
 import io.venation.frame.PrintableText;
@@ -9,15 +10,20 @@ import io.venation.journal.Retention;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
 import io.venation.link.Failover;
-import io.venation.link.LinkEnd;
-import io.venation.link.LinkSite;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.RetentionText;
+import io.venation.link.internal.aeron.LinkThread;
+import io.venation.link.internal.aeron.SitePlan;
+import io.venation.link.internal.site.StreamDirectories;
 import io.venation.link.internal.site.StreamList;
 import io.venation.link.internal.wire.LinkProtocol;
+import io.venation.security.CipherWarmUp;
 import io.venation.security.KeyDirectory;
+import io.venation.security.internal.NodeAddress;
+import io.venation.session.SessionEndpoint;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,10 +38,10 @@ import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /**
- * Runs one site of an encrypted link inside an application, and gives it a {@link Log} for each stream.
+ * Runs one site of a link, and gives it a {@link Log} for each stream.
  *
  * <p>The journal of a stream is the subdirectory of the site's <i>home</i> with its name. The site replicates all journals that the home has at
- * the start, and the streams for which the application calls {@link #log}. It logs its events through SLF4J.
+ * the start, those that {@link Builder#stream} names, and the streams for which the application calls {@link #log}. It logs its events through SLF4J.
  *
  * <p>Any thread.
  */
@@ -47,44 +53,43 @@ public final class Site implements AutoCloseable {
     private final LatticePlane ownPlane;
 
     private final Settings settings;
-    private final LinkEnd link;
+    private final LinkThread link;
     private boolean isClosed;
 
     private Site(final Builder builder) throws IOException {
         home = builder.home;
-        findJournals();
-        ownPlane = builder.plane == null ? LatticePlane.launch() : null;
+        final SitePlan plan = builder.plan.copy();
+        if (plan.directories == null) {
+            findJournals();
+            builder.streams.forEach(this::add);
+            plan.directories = new Streams(builder.isTogether);
+        }
+        ownPlane = builder.plane == null && plan.driver == null ? LatticePlane.launch() : null;
         try {
-            final LatticePlane plane = ownPlane == null ? builder.plane : ownPlane;
-            final PlaneContext context = plane.context();
+            if (plan.driver == null) {
+                builder.connect(plan, ownPlane == null ? builder.plane : ownPlane);
+            }
+            final PlaneContext context = plan.context;
             settings = new Settings(
                     Objects.requireNonNullElse(
                             builder.acknowledgement,
-                            builder.peers.isEmpty() ? new Acknowledgement.Durable() : Acknowledgement.IN_SYNC),
+                            plan.peers.isEmpty() ? new Acknowledgement.Durable() : Acknowledgement.IN_SYNC),
                     builder.compression,
                     context.messageLimits(),
                     builder.timeoutNs,
                     context.closeTimeoutNs(),
                     context.errorHandler());
-            link = LinkEnd.site(
-                    plane,
-                    Objects.requireNonNullElseGet(builder.keys, () -> new KeyDirectory(KeyDirectory.defaultPath())),
-                    builder.address,
-                    builder.peers,
-                    new LinkSite.Options(
-                            new Streams(builder.isTogether),
-                            builder.creates,
-                            builder.rewinds,
-                            false,
-                            builder.retention),
-                    builder.failover);
+            link = new LinkThread(plan, plan.endpoint == null ? home.toString() : plan.endpoint.name());
+        } catch (final UncheckedIOException e) {
+            CloseHelper.quietClose(ownPlane);
+            throw e.getCause();
         } catch (final IOException | RuntimeException | Error e) {
             CloseHelper.quietClose(ownPlane);
             throw e;
         }
     }
 
-    private final class Streams implements LinkSite.Directories {
+    private final class Streams implements StreamDirectories {
         private final boolean isTogether;
 
         Streams(final boolean isTogether) {
@@ -114,6 +119,16 @@ public final class Site implements AutoCloseable {
             entries.filter(entry -> !entry.endsWith(StreamList.NAME) && JournalSearch.isJournal(entry))
                     .forEach(directories::add);
         }
+    }
+
+    private void add(final Path directory) {
+        if (directories.stream().noneMatch(other -> normal(other).equals(normal(directory)))) {
+            directories.add(directory);
+        }
+    }
+
+    private static Path normal(final Path directory) {
+        return directory.toAbsolutePath().normalize();
     }
 
     /** Returns a builder for a site whose journals are in a directory. The site creates it if necessary. */
@@ -166,12 +181,38 @@ public final class Site implements AutoCloseable {
         if (name.equals(StreamList.NAME)) {
             throw new IllegalArgumentException("name='" + name + "': is reserved for the list of the streams");
         }
-        final Path directory = home.resolve(name);
+        final Path directory = directories.stream()
+                .filter(known -> LinkProtocol.streamName(known).equals(name))
+                .findAny()
+                .orElseGet(() -> home.resolve(name));
         if (directories.size() >= LinkProtocol.STREAM_LIMIT && !directories.contains(directory)) {
             throw new IllegalArgumentException(
                     "name='" + name + "': a site can have " + LinkProtocol.STREAM_LIMIT + " streams");
         }
         return directory;
+    }
+
+    /**
+     * Waits until each stream is connected and has caught up. At an original, another site then has on disk all frames that were written before
+     * the call. A copy waits for a new report of its source, which comes every second, and for all frames of that report.
+     *
+     * @param timeout of the wait. The site continues after it.
+     * @throws IOException if the time is over, with the last event of the site; or as {@link #requireOpen()} does.
+     */
+    public void awaitCaughtUp(final Duration timeout) throws IOException, InterruptedException {
+        link.awaitCaughtUp(timeout);
+    }
+
+    /** Does what {@link Log#promote()} does, for a stream whose writer the application opens itself. */
+    public void promote(final String name) throws IOException, InterruptedException {
+        link.requireOpen();
+        Log.promote(directoryOf(name), false, settings);
+    }
+
+    /** Does what {@link Log#failOver()} does, for a stream whose writer the application opens itself. */
+    public String failOver(final String name) throws IOException, InterruptedException {
+        link.requireOpen();
+        return Log.promote(directoryOf(name), true, settings);
     }
 
     /**
@@ -185,7 +226,8 @@ public final class Site implements AutoCloseable {
 
     /**
      * Closes the cursors, and refuses further appends. It waits for the acknowledgements of the accepted ones for at most {@link
-     * PlaneContext#closeTimeoutNs()}; the others are in doubt. Closing twice has no effect.
+     * PlaneContext#closeTimeoutNs()}; the others are in doubt. It then serves its connected copies until they have all frames, or
+     * have not advanced for that time. If a copy still lacks frames, {@link PlaneContext#errorHandler()} learns of that. Closing twice has no effect.
      *
      * @throws IOException if the site has failed, and no other method has reported that.
      */
@@ -207,23 +249,21 @@ public final class Site implements AutoCloseable {
     public static final class Builder {
         private final Path home;
         private final List<String> peers = new ArrayList<>();
+        private final List<Path> streams = new ArrayList<>();
+        private final SitePlan plan = new SitePlan();
         private String address;
-        private KeyDirectory keys;
+        private boolean hasKeys = true;
         private LatticePlane plane;
-        private boolean creates;
-        private boolean rewinds;
         private boolean isTogether;
-        private Retention retention = Retention.ALL;
         private Acknowledgement acknowledgement;
         private Compression compression;
-        private Failover failover;
         private long timeoutNs = Duration.ofSeconds(30).toNanos();
 
         private Builder(final Path home) {
             this.home = Objects.requireNonNull(home, "home");
         }
 
-        /** Sets {@code HOST:PORT} of this machine, for TCP and UDP. It is required. */
+        /** Sets {@code HOST:PORT} of this machine, for TCP and UDP. Without it, the site only connects to its peers, and copies their streams. */
         public Builder listen(final String value) {
             address = Objects.requireNonNull(value, "address");
             return this;
@@ -237,7 +277,30 @@ public final class Site implements AutoCloseable {
 
         /** Sets the key of this site and the trusted nodes. The default is the directory of {@code venation keys}. */
         public Builder keys(final KeyDirectory value) {
-            keys = Objects.requireNonNull(value, "keys");
+            plan.keys = Objects.requireNonNull(value, "keys");
+            hasKeys = true;
+            return this;
+        }
+
+        /**
+         * Lets the site neither authenticate nor encrypt, for tests on one machine. Each user of the machine can then read and change its streams.
+         * All addresses must be {@code HOST:PORT} on loopback.
+         *
+         * @param name identifies this site to its peers, so each needs its own. 1..64 bytes of UTF-8.
+         */
+        public Builder withoutKeys(final String name) {
+            plan.name = Objects.requireNonNull(name, "name");
+            plan.keys = null;
+            hasKeys = false;
+            return this;
+        }
+
+        /**
+         * Adds a stream that needs no {@link Log}, because the application opens its own writer or readers, or another process does. The
+         * last part of the directory is its name. It can be outside the home, unless the streams move together.
+         */
+        public Builder stream(final Path directory) {
+            streams.add(Objects.requireNonNull(directory, "directory"));
             return this;
         }
 
@@ -249,7 +312,7 @@ public final class Site implements AutoCloseable {
 
         /** Lets this site create a stream as its original, if each peer has answered that it lacks it. Set it at one site only. */
         public Builder create(final boolean value) {
-            creates = value;
+            plan.creates = value;
             return this;
         }
 
@@ -258,7 +321,13 @@ public final class Site implements AutoCloseable {
          * directory. Without this setting, it waits for the operator after such a failover.
          */
         public Builder rewind(final boolean value) {
-            rewinds = value;
+            plan.rewinds = value;
+            return this;
+        }
+
+        /** Lets a copy continue after a gap if no peer has its next frames any more. Without this setting, it waits for the operator. */
+        public Builder restart(final boolean value) {
+            plan.restarts = value;
             return this;
         }
 
@@ -272,7 +341,7 @@ public final class Site implements AutoCloseable {
             if (parsed == null || RetentionText.AMBIGUOUS.matcher(value).matches()) {
                 throw new IllegalArgumentException("keep='" + PrintableText.of(value) + "': " + RetentionText.RULE);
             }
-            retention = parsed;
+            plan.retention = parsed;
             return this;
         }
 
@@ -293,7 +362,7 @@ public final class Site implements AutoCloseable {
 
         /** Lets the sites fail over by themselves, with all their streams. Each needs the same arbiter. */
         public Builder failover(final Failover value) {
-            failover = Objects.requireNonNull(value, "failover");
+            plan.failover = Objects.requireNonNull(value, "failover");
             return this;
         }
 
@@ -317,18 +386,57 @@ public final class Site implements AutoCloseable {
             return this;
         }
 
+        /** Returns the settings, for the further options of the {@code venation} command. Applications must not use it. */
+        public SitePlan plan() {
+            return plan;
+        }
+
         /**
          * Starts the site. It does not wait for a peer.
          *
          * @throws IOException              if the port is in use, the key cannot be read, or another site runs on a journal.
-         * @throws IllegalArgumentException if an address is missing or invalid.
+         * @throws IllegalArgumentException if an address is invalid, or the settings contradict each other.
          * @throws IllegalStateException    if a JVM flag is missing, or the plane has an external driver.
          */
         public Site start() throws IOException {
-            if (address == null) {
-                throw new IllegalArgumentException("the site has no address. Call listen(\"HOST:PORT\")");
+            if (address == null && !peers.isEmpty() && (plan.creates || plan.failover != null)) {
+                throw new IllegalArgumentException(
+                        "create and failover need an address, so that the peers can follow this site. Call listen(\"HOST:PORT\")");
+            }
+            for (final Path stream : streams) {
+                if ((isTogether || plan.failover != null) && !normal(home).equals(normal(stream).getParent())) {
+                    throw new IllegalArgumentException(
+                            "stream=" + stream + ": must be in " + home + ", because the streams move together");
+                }
             }
             return new Site(this);
+        }
+
+        /** Adds the driver, the keys and the addresses to the plan of one start. */
+        private void connect(final SitePlan started, final LatticePlane chosen) throws IOException {
+            started.driver = chosen.driver();
+            started.context = chosen.context();
+            started.invoker = chosen::doWork;
+            started.mtu = started.context.mtuLength();
+            if (hasKeys) {
+                CipherWarmUp.start();
+                started.keys = Objects.requireNonNullElseGet(plan.keys, () -> new KeyDirectory(KeyDirectory.defaultPath()));
+                started.keys.key(); // a connection would only log this failure
+            }
+            if (address != null) {
+                final NodeAddress local = NodeAddress.toListen(requireAllowed(address), chosen::doWork);
+                started.endpoint = SessionEndpoint.at(local.host(), local.port());
+            }
+            for (final String peer : peers) {
+                started.addPeer(peer, hasKeys ? NodeAddress.ofPeer(peer, started.keys) : NodeAddress.parse(requireAllowed(peer), ""), 0);
+            }
+        }
+
+        private String requireAllowed(final String text) {
+            if (!hasKeys && !ChannelKeys.isLoopback(NodeAddress.parse(text, "").host())) {
+                throw new IllegalArgumentException(text + ": is not loopback, so the site needs keys. Remove withoutKeys");
+            }
+            return text;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.venation.closing;
 
+import io.venation.Halves;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.FreePort;
 import io.venation.aeron.LatticePlane;
@@ -12,14 +13,12 @@ import io.venation.journal.JournalRepair;
 import io.venation.journal.Retention;
 import io.venation.link.Acknowledgement;
 import io.venation.link.LinkConsumer;
-import io.venation.link.LinkEnd;
 import io.venation.link.LinkMessageReader;
 import io.venation.link.LinkMessageWriter;
 import io.venation.link.LinkReader;
-import io.venation.link.LinkSink;
-import io.venation.link.LinkSite;
-import io.venation.link.LinkSource;
 import io.venation.link.LinkWriter;
+import io.venation.link.internal.aeron.LinkAgent;
+import io.venation.link.internal.aeron.SitePlan;
 import io.venation.log.Cursor;
 import io.venation.log.Log;
 import io.venation.log.Position;
@@ -36,7 +35,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.concurrent.SystemEpochClock;
@@ -99,9 +97,9 @@ final class LinkCloseTest extends CloseContract {
                     final JournalRepair repair = scene.subject(new JournalRepair(directory, control, Kernels.select()));
                     scene.thread(() -> repair.findDamage(0));
                 }),
-                Subject.of(LinkSource.class, scene -> agents(scene, true)).withCallback(),
-                Subject.of(LinkSink.class, scene -> agents(scene, false)).withCallback(),
-                Subject.of(LinkSite.class, LinkCloseTest::site),
+                Subject.of(LinkAgent.class, scene -> agents(scene, true)).withCallback(),
+                Subject.of(LinkAgent.class, scene -> agents(scene, false)).withCallback(),
+                Subject.of(LinkAgent.class, LinkCloseTest::site),
                 Subject.of(Site.class, scene -> {
                             scene.uncloseableLength = Scene.DRIVER_LENGTH; // of its own plane
                             log(scene, scene.subject(builder(scene).start()), scene::owner);
@@ -118,7 +116,7 @@ final class LinkCloseTest extends CloseContract {
                                                 .start()),
                                         scene::subject))
                         .withCallback(),
-                Subject.of(LinkEnd.class, LinkCloseTest::ends).failingWith(LinkCloseTest::listenAtUsedPort));
+                Subject.of(Site.class, LinkCloseTest::ends).failingWith(LinkCloseTest::listenAtUsedPort));
     }
 
     private static Path messages(final Scene scene) throws IOException {
@@ -213,16 +211,16 @@ final class LinkCloseTest extends CloseContract {
         final EmbeddedDriver driver = scene.owner(EmbeddedDriver.launch());
         final Path original = bytes(scene);
         final SessionEndpoint endpoint = SessionEndpoint.ipc();
-        final LinkSource source = new LinkSource(
+        final LinkAgent source = Halves.source(
                 context(scene, driver),
                 endpoint,
-                new LinkSource.Options(original, Retention.ALL, MTU, driver::lineStatus, _ -> {}));
+                new Halves.Served(original, Retention.ALL, MTU, driver::lineStatus, _ -> {}));
         serving.accept(source);
         final Path copy = scene.folder.resolve("copy");
-        final LinkSink sink = new LinkSink(
+        final LinkAgent sink = Halves.sink(
                 context(scene, driver),
                 () -> endpoint,
-                new LinkSink.Options(copy, "b", false, false, Retention.ALL, _ -> {}));
+                new Halves.Copied(copy, "b", false, false, Retention.ALL, _ -> {}));
         following.accept(sink);
         try (JournalControl control = JournalControl.open(original)) {
             Turns.until(() -> control.replicated(1) > 0, source, sink); // the sink has started its workers
@@ -234,11 +232,14 @@ final class LinkCloseTest extends CloseContract {
 
     private static void site(final Scene scene) throws Exception {
         final EmbeddedDriver driver = scene.owner(EmbeddedDriver.launch());
-        final LinkSite site = scene.subject(new LinkSite(
-                SessionContext.of(driver.aeron(), Kernels.select()),
-                new LinkSite.Network(
-                        "a", SessionEndpoint.ipc(), new LinkedHashMap<>(), MTU, driver::lineStatus, _ -> {}),
-                LinkSite.Options.of(messages(scene))));
+        final List<Path> directories = List.of(messages(scene));
+        final SitePlan plan = new SitePlan();
+        plan.name = "a";
+        plan.endpoint = SessionEndpoint.ipc();
+        plan.mtu = MTU;
+        plan.directories = () -> directories;
+        final LinkAgent site =
+                scene.subject(new LinkAgent(SessionContext.of(driver.aeron(), Kernels.select()), plan, driver::lineStatus));
         scene.thread(site::doWork);
     }
 
@@ -253,8 +254,9 @@ final class LinkCloseTest extends CloseContract {
         final KeyDirectory b = new KeyDirectory(scene.folder.resolve("b"));
         a.trust("b", b.key().id(), "", "read:orders");
         b.trust("a", a.key().id(), address);
-        scene.owner(LinkEnd.source(plane(scene), a, address, messages(scene)));
-        final LinkEnd sink = scene.subject(LinkEnd.sink(plane(scene), b, "a", scene.folder.resolve("copy")));
+        scene.owner(Site.builder(messages(scene).getParent()).plane(plane(scene)).keys(a).listen(address).start());
+        final Path home = scene.folder.resolve("copy");
+        final Site sink = scene.subject(Site.builder(home).plane(plane(scene)).keys(b).peer("a").stream(home.resolve("orders")).start());
         sink.awaitCaughtUp(TIMEOUT);
         scene.thread(sink::requireOpen);
     }
@@ -287,6 +289,6 @@ final class LinkCloseTest extends CloseContract {
     }
 
     private static void listenAtUsedPort(final Scene scene) throws IOException {
-        LinkEnd.source(plane(scene), new KeyDirectory(scene.folder.resolve("a")), usedAddress(scene), messages(scene));
+        builder(scene).plane(plane(scene)).listen(usedAddress(scene)).start();
     }
 }

@@ -3,6 +3,7 @@ package io.venation.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.Halves;
 import io.venation.SmallProfile;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.FreePort;
@@ -12,6 +13,7 @@ import io.venation.aeron.internal.idle.LineLoad;
 import io.venation.hashing.Kernels;
 import io.venation.internal.Timers;
 import io.venation.journal.Retention;
+import io.venation.log.Site;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Metrics;
 import io.venation.metrics.Samples;
@@ -133,16 +135,16 @@ final class CommitSignalsTest {
         final SessionEndpoint target = route == Route.IPC ? listening : SessionEndpoint.to("127.0.0.1", port, 0);
         run(
                 a,
-                new LinkSource(
+                Halves.source(
                         context(a, hasKeys ? keysA : null),
                         listening,
-                        new LinkSource.Options(original, Retention.ALL, 0, a::lineStatus, _ -> {})));
+                        new Halves.Served(original, Retention.ALL, 0, a::lineStatus, _ -> {})));
         run(
                 b,
-                new LinkSink(
+                Halves.sink(
                         context(b, hasKeys ? keysB : null),
                         () -> target,
-                        new LinkSink.Options(copy, "b", false, false, Retention.ALL, _ -> {})));
+                        new Halves.Copied(copy, "b", false, false, Retention.ALL, _ -> {})));
         // Under another name, the source cannot tell the writer from one in another process.
         commit(Files.createSymbolicLink(folder.resolve("orders"), original));
     }
@@ -163,13 +165,8 @@ final class CommitSignalsTest {
         final LatticePlane a = own(LatticePlane.launch());
         final LatticePlane b = own(LatticePlane.launch());
         loads.addAll(List.of(LineLoad.of(a.aeron()), LineLoad.of(b.aeron())));
-        own(LinkEnd.site(
-                a,
-                keysA,
-                "127.0.0.1:" + port,
-                List.of(),
-                LinkSite.Options.of(original).creating()));
-        own(LinkEnd.site(b, keysB, FreePort.findAddress(), List.of("a"), LinkSite.Options.of(copy)));
+        own(Site.builder(folder.resolve("home-a")).plane(a).keys(keysA).listen("127.0.0.1:" + port).stream(original).create(true).start());
+        own(Site.builder(folder.resolve("home-b")).plane(b).keys(keysB).peer("a").stream(copy).start());
     }
 
     /** The commits pass the end of a term, the start of the sink's counters, and several signatures. */

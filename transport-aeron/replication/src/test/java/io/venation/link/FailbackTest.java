@@ -4,9 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.journal.FrameJournal;
+import io.venation.Halves;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
+import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.link.internal.site.Promotion;
 import io.venation.store.StoreException;
 import io.venation.transfer.Turns;
@@ -15,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,20 +23,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lets site a return after site b has taken its stream over. */
 final class FailbackTest extends LinkSites {
-    private LinkSink.Copy rewinding(final String directory) {
-        return new LinkSink.Copy("", true, copy("", directory).options());
+    private Halves.Copy rewinding(final String directory) {
+        return new Halves.Copy("", true, copy("", directory).options());
     }
 
-    private void replicate(final String from, final LinkSink.Copy to) throws Exception {
-        try (LinkSource source = source(from);
-                LinkSink sink = sink(to)) {
+    private void replicate(final String from, final Halves.Copy to) throws Exception {
+        try (LinkAgent source = source(from);
+                LinkAgent sink = sink(to)) {
             sinkLog.clear();
             Turns.until(() -> logged("connected to") > 0 && areCopied(from), source, sink);
         }
     }
 
     private void takeOver(final String directory) throws IOException {
-        FrameJournal.takeOver(folder.resolve(directory), kernels, SystemEpochClock.INSTANCE);
+        Halves.failOver(folder.resolve(directory));
     }
 
     private void diverge(final int commonCount, final List<String> lost, final List<String> later) throws Exception {
@@ -53,7 +53,7 @@ final class FailbackTest extends LinkSites {
             throws Exception {
         diverge(commonCount, texts("lost", lostCount), texts("later", laterCount));
         final List<String> before = read("a");
-        try (LinkSource source = source("b")) {
+        try (LinkAgent source = source("b")) {
             assertRefused(
                     "frame " + commonCount + " is the first that differs. Nothing was changed. To move",
                     source,
@@ -78,7 +78,7 @@ final class FailbackTest extends LinkSites {
     @Test
     void shouldNotRewindTowardsTheFormerOriginal() throws Exception {
         diverge(3, List.of("lost"), List.of("later"));
-        try (LinkSource source = source("a")) {
+        try (LinkAgent source = source("a")) {
             assertRefused("no new take-over", source, rewinding("b"));
         }
         assertEquals("later", read("b").getLast());
@@ -92,8 +92,8 @@ final class FailbackTest extends LinkSites {
         replicate("b", copy("", "backup"));
         write("b", List.of("latest"));
         replicate("b", rewinding("a"));
-        try (LinkSource source = source("backup");
-                LinkSink sink = sink(rewinding("a"))) {
+        try (LinkAgent source = source("backup");
+                LinkAgent sink = sink(rewinding("a"))) {
             Turns.until(() -> logged("lacks frame 4, which this site has") > 0, source, sink);
         }
         assertEquals(read("b"), read("a"));
@@ -113,8 +113,8 @@ final class FailbackTest extends LinkSites {
         write("a", texts("lost", lostCount));
         replicate("a", copy("", "b"));
         write("restored", texts("new", newCount));
-        try (LinkSource source = source("restored");
-                LinkSink sink = sink(copy("", "b"))) {
+        try (LinkAgent source = source("restored");
+                LinkAgent sink = sink(copy("", "b"))) {
             Turns.until(() -> sourceLog.stream().anyMatch(line -> line.contains("do not fit")), source, sink);
         }
         assertTrue(sourceLog.stream().anyMatch(line -> line.contains("link promote --force")), sourceLog::toString);
@@ -129,8 +129,8 @@ final class FailbackTest extends LinkSites {
     @Test
     void shouldPassARewindOnToTheSinksOfARunningSource() throws Exception {
         diverge(3, texts("lost", 2), texts("later", 9));
-        try (LinkSource relay = source("a");
-                LinkSink third = sink(rewinding("c"))) {
+        try (LinkAgent relay = source("a");
+                LinkAgent third = sink(rewinding("c"))) {
             Turns.until(() -> areCopied("a"), relay, third);
             replicate("b", rewinding("a"));
             Turns.until(() -> areCopied("a"), relay, third);
@@ -145,7 +145,7 @@ final class FailbackTest extends LinkSites {
         try (JournalControl control = JournalControl.open(folder.resolve("b"))) {
             new Retention(1, Long.MAX_VALUE).apply(folder.resolve("b"), control, System.currentTimeMillis(), 0);
         }
-        try (LinkSource source = source("b")) {
+        try (LinkAgent source = source("b")) {
             assertRefused("they differ before frame 32", source, rewinding("a"));
         }
         assertEquals("lost39", read("a").getLast());
@@ -159,7 +159,7 @@ final class FailbackTest extends LinkSites {
         try (JournalControl control = JournalControl.open(folder.resolve("b"))) {
             new Retention(1, Long.MAX_VALUE).apply(folder.resolve("b"), control, System.currentTimeMillis(), 0);
         }
-        try (LinkSource source = source("b")) {
+        try (LinkAgent source = source("b")) {
             assertRefused("add --restart", source, copy("", "c"));
         }
         try (JournalControl control = JournalControl.open(folder.resolve("c"))) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.venation.Halves;
 import io.venation.MixedMessages;
 import io.venation.SmallDisk;
 import io.venation.aeron.EmbeddedDriver;
@@ -14,6 +15,8 @@ import io.venation.aeron.FreePort;
 import io.venation.hashing.Kernels;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
+import io.venation.link.internal.aeron.LinkAgent;
+import io.venation.link.internal.aeron.SessionChannel;
 import io.venation.seal.ResultCode;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
@@ -157,19 +160,19 @@ final class FailedDiskTest {
         try (FailingDisk disk = FailingDisk.create(folder)) {
             assumeTrue(disk != null, "skipped: this user cannot mount a loop device");
             final Path copy = disk.root().resolve("journal");
-            final LinkSink.Options options = new LinkSink.Options(copy, "copy", false, false, Retention.ALL, log::add);
-            final LinkSink.Source address = () -> {
+            final Halves.Copied options = new Halves.Copied(copy, "copy", false, false, Retention.ALL, log::add);
+            final SessionChannel.Resolver address = () -> {
                 connectionCount.incrementAndGet();
                 return SessionEndpoint.to("127.0.0.1", port, 0);
             };
             try (EmbeddedDriver driver = EmbeddedDriver.launch();
-                    LinkSource source = new LinkSource(
+                    LinkAgent source = Halves.source(
                             context(driver),
                             SessionEndpoint.at("127.0.0.1", port),
-                            new LinkSource.Options(origin, Retention.ALL, 0, _ -> null, _ -> {}))) {
-                final PeerStatus status = source.control().peer("copy");
+                            new Halves.Served(origin, Retention.ALL, 0, _ -> null, _ -> {}))) {
+                final PeerStatus status = Halves.control(source).peer("copy");
                 final long frameCount;
-                try (LinkSink sink = new LinkSink(context(driver), address, options)) {
+                try (LinkAgent sink = Halves.sink(context(driver), address, options)) {
                     final long durableCount = input.write(0, DURABLE_COUNT);
                     Turns.until(() -> status.durable() == durableCount, source, sink);
 
@@ -189,7 +192,7 @@ final class FailedDiskTest {
                 }
 
                 disk.repair();
-                try (LinkSink sink = new LinkSink(context(driver), address, options)) {
+                try (LinkAgent sink = Halves.sink(context(driver), address, options)) {
                     Turns.until(() -> status.durable() == frameCount, source, sink);
                 }
             }

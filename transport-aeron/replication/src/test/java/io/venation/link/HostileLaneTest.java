@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Publication;
+import io.venation.Halves;
 import io.venation.aeron.FreePort;
 import io.venation.codec.link.BatchEncoder;
 import io.venation.codec.link.BooleanType;
@@ -20,6 +21,7 @@ import io.venation.codec.link.PingEncoder;
 import io.venation.codec.link.TakeOverRecordEncoder;
 import io.venation.frame.PrintableText;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.receipt.Suite;
 import io.venation.session.ClientSession;
@@ -114,8 +116,8 @@ final class HostileLaneTest extends LinkSites {
 
     @Test
     void shouldEndOnlyTheSessionOfAHostileSink() throws Exception {
-        try (LinkSource source = source("a");
-                LinkSink honest = sink(copy("a", "copy"))) {
+        try (LinkAgent source = source("a");
+                LinkAgent honest = sink(copy("a", "copy"))) {
             for (final Script script : scriptsOfSinks().toList()) {
                 final Forger forger = new Forger(script.messages);
                 final ClientSession session = new ClientSession(
@@ -132,7 +134,7 @@ final class HostileLaneTest extends LinkSites {
             write("a", List.of("text"));
             Turns.until(() -> areCopied("a"), source, honest);
             assertTrue(sourceLog.size() < 1_024, "the sink has filled the log");
-            assertEquals(0, source.control().replicated(2));
+            assertEquals(0, Halves.control(source).replicated(2));
             assertEquals(1, sinkLog.size(), sinkLog::toString);
         }
     }
@@ -202,11 +204,11 @@ final class HostileLaneTest extends LinkSites {
                         SessionEndpoint.at("127.0.0.1", port),
                         new SessionServer.Options(1, Suite.DEFAULT, 0),
                         session -> new Forger(script.messages).on(session));
-                LinkSink sink = sink(copy("a", "copy"))) {
+                LinkAgent sink = sink(copy("a", "copy"))) {
             Turns.rapidlyUntil(() -> logged("connecting again") > 0, sink, Turns.of(server::doWork));
             assertEquals(1, logged(script.reason), sinkLog::toString);
             assertEquals(PrintableText.of(sinkLog.getLast()), sinkLog.getLast());
-            assertTrue(sink.journal() == null || sink.journal().next() == 0);
+            assertTrue(sink.sink().journal() == null || sink.sink().journal().next() == 0);
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.Halves;
 import io.venation.MemoryFolder;
 import io.venation.SmallProfile;
 import io.venation.aeron.EmbeddedDriver;
@@ -25,6 +26,7 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.FrameLocation;
+import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.write.Originals;
 import io.venation.receipt.Suite;
@@ -112,16 +114,16 @@ final class HostileLinkTest {
                 driver.aeron(), kernels, () -> System.nanoTime() + aheadNs.get(), new SecureRandom(), null, false);
     }
 
-    private LinkSource source() throws IOException {
-        return new LinkSource(
-                context(), endpoint, new LinkSource.Options(origin, Retention.ALL, 0, publication -> null, log::add));
+    private LinkAgent source() throws IOException {
+        return Halves.source(
+                context(), endpoint, new Halves.Served(origin, Retention.ALL, 0, publication -> null, log::add));
     }
 
-    private LinkSink sink(final String directory, final boolean restarts) throws IOException {
-        return new LinkSink(
+    private LinkAgent sink(final String directory, final boolean restarts) throws IOException {
+        return Halves.sink(
                 context(),
                 () -> endpoint,
-                new LinkSink.Options(folder.resolve(directory), "honest", restarts, false, Retention.ALL, log::add));
+                new Halves.Copied(folder.resolve(directory), "honest", restarts, false, Retention.ALL, log::add));
     }
 
     private static void follow(final Session session, final String name, final long next) {
@@ -177,8 +179,8 @@ final class HostileLinkTest {
     @MethodSource("messagesOfSinks")
     @Tag("slow")
     void shouldEndTheSessionOfAHostileSink(final List<Consumer<Session>> messages) throws Exception {
-        try (LinkSource source = source();
-                LinkSink honest = sink("copy", false)) {
+        try (LinkAgent source = source();
+                LinkAgent honest = sink("copy", false)) {
             final Forger forger = new Forger(messages);
             final ClientSession session = new ClientSession(context(), LinkProtocol.PROTOCOL, endpoint, null, forger);
             forger.on(session);
@@ -186,17 +188,17 @@ final class HostileLinkTest {
             assertFalse(forger.failure.contains("Exception"), forger.failure);
             assertFalse(forger.failure.contains("has not answered"), forger.failure);
             session.close();
-            final PeerStatus status = source.control().peer("honest");
+            final PeerStatus status = Halves.control(source).peer("honest");
             Turns.until(() -> status.durable() == FRAME_COUNT, source, honest);
-            assertEquals(0, source.control().replicated(2));
+            assertEquals(0, Halves.control(source).replicated(2));
         }
     }
 
     @Test
     void shouldExplainThatTwoSinksHaveOneName() throws Exception {
-        try (LinkSource source = source();
-                LinkSink first = sink("first", false);
-                LinkSink second = sink("second", false)) {
+        try (LinkAgent source = source();
+                LinkAgent first = sink("first", false);
+                LinkAgent second = sink("second", false)) {
             Turns.until(
                     () -> log.stream().anyMatch(line -> line.startsWith("a sink with the same name")),
                     source,
@@ -210,9 +212,9 @@ final class HostileLinkTest {
     @ValueSource(strings = {"origin", "copy"})
     @Tag("slow")
     void shouldEndIfItsJournalIsDeleted(final String deleted) throws Exception {
-        try (LinkSource source = source();
-                LinkSink sink = sink("copy", false)) {
-            Turns.until(() -> source.control().peer("honest").durable() == FRAME_COUNT, source, sink);
+        try (LinkAgent source = source();
+                LinkAgent sink = sink("copy", false)) {
+            Turns.until(() -> Halves.control(source).peer("honest").durable() == FRAME_COUNT, source, sink);
             IoUtil.delete(folder.resolve(deleted).toFile(), false);
             final Agent time = Turns.of(() -> aheadNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(20)));
             final AgentTerminationException ended =
@@ -224,9 +226,9 @@ final class HostileLinkTest {
     /** A sink that copies its own journal never receives a frame. */
     @Test
     void shouldStayWritableAfterASinkOfItself() throws Exception {
-        try (LinkSource source = source();
-                LinkSink sink = sink("origin", false)) {
-            Turns.until(() -> source.control().peer("honest").durable() == FRAME_COUNT, source, sink);
+        try (LinkAgent source = source();
+                LinkAgent sink = sink("origin", false)) {
+            Turns.until(() -> Halves.control(source).peer("honest").durable() == FRAME_COUNT, source, sink);
         }
         Originals.open(origin, kernels, SystemEpochClock.INSTANCE).close();
     }
@@ -234,7 +236,7 @@ final class HostileLinkTest {
     /** Such a part answers no request. */
     @Test
     void shouldIgnoreARepairThatWasNotRequested() throws Exception {
-        try (LinkSource source = source()) {
+        try (LinkAgent source = source()) {
             final Forger forger = new Forger(List.of(
                     session -> follow(session, "hostile", 0),
                     session -> repairPart(session, -1),
@@ -258,13 +260,13 @@ final class HostileLinkTest {
                     ByteBuffer.wrap(new byte[] {77}),
                     FrameLocation.of(origin, 5).payloadOffset());
         }
-        try (LinkSource source = source();
-                LinkSink sink = sink("copy", false)) {
+        try (LinkAgent source = source();
+                LinkAgent sink = sink("copy", false)) {
             Turns.until(
                     () -> {
-                        if (sink.journal() != null) {
-                            final long counted = source.control().peer("honest").durable();
-                            final long durable = sink.journal().control().durable();
+                        if (sink.sink().journal() != null) {
+                            final long counted = Halves.control(source).peer("honest").durable();
+                            final long durable = sink.sink().journal().control().durable();
                             assertTrue(counted <= durable, () -> counted + " frames counted, " + durable + " on disk");
                         }
                         return log.stream()
@@ -274,7 +276,7 @@ final class HostileLinkTest {
                     },
                     source,
                     sink);
-            assertEquals(5, sink.journal().control().durable());
+            assertEquals(5, sink.sink().journal().control().durable());
         }
     }
 
@@ -307,15 +309,15 @@ final class HostileLinkTest {
     @MethodSource("messagesOfSources")
     @Tag("slow")
     void shouldCopyAnHonestSourceAfterAHostileOne(final List<Consumer<Session>> messages) throws Exception {
-        try (LinkSink sink = sink("copy", true)) {
+        try (LinkAgent sink = sink("copy", true)) {
             meet(sink, messages);
-            try (LinkSource source = source()) {
-                Turns.until(() -> source.control().peer("honest").durable() == FRAME_COUNT, source, sink);
+            try (LinkAgent source = source()) {
+                Turns.until(() -> Halves.control(source).peer("honest").durable() == FRAME_COUNT, source, sink);
             }
         }
     }
 
-    private void meet(final LinkSink sink, final List<Consumer<Session>> messages) throws Exception {
+    private void meet(final LinkAgent sink, final List<Consumer<Session>> messages) throws Exception {
         final List<Forger> forgers = new ArrayList<>();
         final SessionServer server = new SessionServer(
                 context(), LinkProtocol.PROTOCOL, endpoint, new SessionServer.Options(1, Suite.DEFAULT, 0), session -> {

@@ -3,6 +3,7 @@ package io.venation.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.sun.management.ThreadMXBean;
+import io.venation.Halves;
 import io.venation.MemoryFolder;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.FreePort;
@@ -11,6 +12,7 @@ import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
+import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.receipt.Suite;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
@@ -98,14 +100,14 @@ final class LinkAllocationTest {
         try (EmbeddedDriver driver = EmbeddedDriver.launch();
                 LinkWriter writer =
                         LinkWriter.open(directory, kernels, new Acknowledgement.Replicated(1), Retention.ALL);
-                LinkSource source = new LinkSource(
+                LinkAgent source = Halves.source(
                         new SessionContext(driver.aeron(), kernels, clock, new SecureRandom(), null, false),
                         SessionEndpoint.at("127.0.0.1", port),
-                        new LinkSource.Options(directory, Retention.ALL, 0, publication -> null, event -> {}));
-                LinkSink sink = new LinkSink(
+                        new Halves.Served(directory, Retention.ALL, 0, publication -> null, event -> {}));
+                LinkAgent sink = Halves.sink(
                         new SessionContext(driver.aeron(), kernels, clock, new SecureRandom(), null, false),
                         () -> SessionEndpoint.to("127.0.0.1", port, 0),
-                        new LinkSink.Options(
+                        new Halves.Copied(
                                 folder.resolve("copy"), "copy", false, true, Retention.ALL, event -> {}))) {
             for (int round = 0; round < ROUND_LIMIT && allocated != 0; round++) {
                 long before = threads.getCurrentThreadAllocatedBytes();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
+import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.link.internal.write.Originals;
 import io.venation.session.SessionContext;
 import io.venation.transfer.Turns;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class LinkBacklogTest extends LinkSites {
     private long nowNs = System.nanoTime();
 
-    private LinkSink sink() throws IOException {
+    private LinkAgent sink() throws IOException {
         return sink(
                 new SessionContext(driver.aeron(), kernels, () -> nowNs, new SecureRandom(), null, false),
                 copy("", "copy"));
@@ -30,8 +31,8 @@ class LinkBacklogTest extends LinkSites {
     void shouldNotWaitAtTheEndOfABacklog() throws Exception {
         final List<String> texts = texts("x".repeat(3_000), 403);
         write("origin", texts);
-        try (LinkSource source = source("origin");
-                LinkSink sink = sink()) {
+        try (LinkAgent source = source("origin");
+                LinkAgent sink = sink()) {
             Turns.until(() -> areCopied("origin"), source, sink);
         }
         assertEquals(texts, read("copy"));
@@ -47,8 +48,8 @@ class LinkBacklogTest extends LinkSites {
         }
         write("origin", texts("b", 1));
         final Path copy = folder.resolve("copy");
-        try (LinkSource source = source("origin");
-                LinkSink sink = sink()) {
+        try (LinkAgent source = source("origin");
+                LinkAgent sink = sink()) {
             Turns.until(() -> Files.exists(copy.resolve("frames-0000000000000000")), source, sink);
             try (JournalControl control = JournalControl.open(copy)) {
                 Turns.until(() -> control.written() > 0, source, sink);

@@ -26,7 +26,7 @@ final class LinkExampleTest {
         final String guides = Files.readString(ROOT.resolve("docs/guides/link-messages.md"))
                 + Files.readString(ROOT.resolve("docs/reference/link.md"));
         final List<String> shown = blocks("```java\n(.*?)```", guides).stream()
-                .filter(block -> !block.contains("LinkEnd.")) // LinkEndTest has these
+                .filter(block -> !block.contains("Site.builder")) // the tests of sites have these
                 .toList();
         assertEquals(3, shown.size());
         assertEquals(blocks("// begin\n(.*?)// end", source), shown);

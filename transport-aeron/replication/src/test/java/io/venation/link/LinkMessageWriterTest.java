@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.venation.Halves;
 import io.venation.MemoryFolder;
 import io.venation.SmallDisk;
 import io.venation.hashing.FrameKernels;
@@ -187,7 +188,7 @@ final class LinkMessageWriterTest {
             copy.append(3, 5, 6, 40_000);
         }
         assertRefused("is a copy", () -> open(directory));
-        FrameJournal.takeOver(directory, Kernels.select(), SystemEpochClock.INSTANCE);
+        Halves.failOver(directory);
         MessageJournal.flip(directory, 2);
         assertRefused("the last frame, 2, is damaged", () -> open(directory));
         MessageJournal.flip(directory, 2);

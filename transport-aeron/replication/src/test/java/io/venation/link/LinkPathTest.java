@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.ThreadingMode;
+import io.venation.Halves;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
 import io.venation.aeron.NatGateway;
@@ -109,7 +110,7 @@ final class LinkPathTest extends LinkSites {
     }
 
     private void startSink(final String name, final TcpFallback tcp) throws IOException {
-        agents.add(own(new LinkSink(client(name, tcp, "read:orders"), this::endpoint, List.of(copy("orders", name)))));
+        agents.add(own(Halves.sink(client(name, tcp, "read:orders"), this::endpoint, List.of(copy("orders", name)))));
         copies.add(name);
     }
 

@@ -23,6 +23,7 @@ import io.venation.link.internal.proof.SignedHeads;
 import io.venation.link.internal.scrub.Verification;
 import io.venation.link.internal.site.Promotion;
 import io.venation.link.internal.site.SiteLocks;
+import io.venation.log.Site;
 import io.venation.seal.ResultCode;
 import io.venation.security.KeyDirectory;
 import io.venation.store.StoreException;
@@ -37,7 +38,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -61,7 +61,8 @@ final class LinkSiteTest {
     private KeyDirectory keysB;
     private Path ordersA;
     private Path ordersB;
-    private UnaryOperator<LinkSite.Options> optionsB = UnaryOperator.identity();
+    private boolean rewindsB;
+    private Site siteB;
 
     private interface Application {
         void run(Path directory) throws Exception;
@@ -81,10 +82,9 @@ final class LinkSiteTest {
             final KeyDirectory keys, final String address, final Path directory, final Application application)
             throws Exception {
         // begin site
-        final LinkSite.Options options = LinkSite.Options.of(directory).creating(); // at one site only
-        final boolean isNew = !JournalDirectory.hasJournal(directory);
-        try (LatticePlane plane = LatticePlane.launch();
-                LinkEnd site = LinkEnd.site(plane, keys, address, List.of("site-b"), options)) {
+        final boolean isNew = Files.notExists(directory);
+        final Site.Builder builder = Site.builder(directory.getParent()).keys(keys).listen(address);
+        try (Site site = builder.peer("site-b").stream(directory).create(true).start()) { // B omits create
             if (isNew) { // only the first start needs the peer
                 site.awaitCaughtUp(Duration.ofMinutes(1));
             }
@@ -93,9 +93,17 @@ final class LinkSiteTest {
         // end
     }
 
+    private static Site.Builder site(
+            final LatticePlane plane, final KeyDirectory keys, final String address, final Path directory, final String... peers) {
+        final Site.Builder builder = Site.builder(directory.getParent()).plane(plane).keys(keys).listen(address).stream(directory);
+        Stream.of(peers).forEach(builder::peer);
+        return builder;
+    }
+
     private void runBoth(final Application application) throws Exception {
         try (LatticePlane plane = LatticePlane.launch();
-                LinkEnd _ = LinkEnd.site(plane, keysB, addressB, List.of("site-a"), LinkSite.Options.of(ordersB))) {
+                Site site = site(plane, keysB, addressB, ordersB, "site-a").start()) {
+            siteB = site;
             runSite(keysA, addressA, ordersA, directory -> {
                 await(() -> JournalDirectory.hasJournal(ordersB)); // a copy of an empty stream counts at once
                 application.run(directory);
@@ -103,9 +111,17 @@ final class LinkSiteTest {
         }
     }
 
+    /** Promotes a site as the command does, and writes there. */
     private static void promote(final Path directory, final boolean isForced) throws Exception {
+        try (Promotion promotion = new Promotion(directory, isForced, Kernels.select(), SystemEpochClock.INSTANCE)) {
+            promotion.await(TIMEOUT);
+        }
+        writeOne(directory);
+    }
+
+    private static void switchOver(final Site site, final Path directory) throws Exception {
         // begin promote
-        LinkSite.promote(directory, isForced, Duration.ofMinutes(1));
+        site.promote("orders"); // or failOver, which returns what it has given up
         try (LinkMessageWriter writer =
                 LinkMessageWriter.open(directory, new Acknowledgement.Durable(), Retention.ALL)) {
             replayInputAfter(writer.recoveredPosition(), writer);
@@ -142,11 +158,11 @@ final class LinkSiteTest {
         runBoth(_ -> {
             final LinkMessageWriter old = replicatedWriter(ordersA);
             assertTrue(old.awaitAcknowledged(replayInputAfter(-1, old), TIMEOUT));
-            promote(ordersB, false);
+            switchOver(siteB, ordersB);
             assertEquals(ResultCode.CLOSED, replayInputAfter(0, old));
             assertTrue(assertThrows(IOException.class, old::close).getMessage().contains("moves the stream to site-b"));
             assertThrows(StoreException.class, () -> replicatedWriter(ordersA));
-            assertEquals("", LinkSite.promote(ordersB, false, TIMEOUT));
+            assertEquals("", siteB.failOver("orders"));
             promote(ordersA, false);
             await(() -> read(ordersB).equals(List.of("after -1", "after 0", "after 1")));
         });
@@ -244,12 +260,7 @@ final class LinkSiteTest {
     void shouldNotWaitForItsOwnAddress(final String host) throws Exception {
         keysA.trust("site-b", keysB.key().id(), addressA, "read:orders"); // no handshake with this peer can succeed
         try (LatticePlane plane = LatticePlane.launch();
-                LinkEnd _ = LinkEnd.site(
-                        plane,
-                        keysA,
-                        addressA.replace("127.0.0.1", host),
-                        List.of("site-b"),
-                        LinkSite.Options.of(ordersA).creating())) {
+                Site _ = site(plane, keysA, addressA.replace("127.0.0.1", host), ordersA, "site-b").create(true).start()) {
             assertTrue(JournalDirectory.hasJournal(ordersA));
         }
     }
@@ -267,8 +278,8 @@ final class LinkSiteTest {
         writeOne(ordersC);
         try (LatticePlane b = LatticePlane.launch();
                 LatticePlane c = LatticePlane.launch();
-                LinkEnd _ = LinkEnd.site(c, keysC, addressC, List.of(), LinkSite.Options.of(ordersC));
-                LinkEnd _ = LinkEnd.site(b, keysB, addressB, List.of("site-c"), LinkSite.Options.of(ordersB))) {
+                Site _ = site(c, keysC, addressC, ordersC).start();
+                Site _ = site(b, keysB, addressB, ordersB, "site-c").start()) {
             await(() -> JournalDirectory.hasJournal(ordersB) && read(ordersB).size() == 2);
         }
         runUntil(() -> alert(ordersA, "site-b") == Alert.ROLLED_BACK, () -> null);
@@ -276,19 +287,14 @@ final class LinkSiteTest {
         assertEquals(List.of("after -1"), read(ordersA));
         writeOne(ordersA);
         writeOne(ordersA);
-        optionsB = LinkSite.Options::rewinding;
+        rewindsB = true;
         runUntil(() -> Files.exists(ordersB.resolve("tail-1")) && read(ordersB).equals(read(ordersA)), () -> null);
     }
 
     @Test
     void shouldLetNoWriterCreateASecondOriginal() throws Exception {
         try (LatticePlane plane = LatticePlane.launch();
-                LinkEnd _ = LinkEnd.site(
-                        plane,
-                        keysA,
-                        addressA,
-                        List.of("site-b"),
-                        LinkSite.Options.of(ordersA).creating())) {
+                Site _ = site(plane, keysA, addressA, ordersA, "site-b").create(true).start()) {
             assertTrue(assertThrows(StoreException.class, () -> replicatedWriter(ordersA))
                     .getMessage()
                     .contains("has no stream yet"));
@@ -324,7 +330,7 @@ final class LinkSiteTest {
             return null;
         });
         assertEquals(List.of("after -1", "after 0"), read(ordersA));
-        optionsB = LinkSite.Options::rewinding;
+        rewindsB = true;
         runUntil(() -> isCopy(ordersB) && alert(ordersB, "site-a") == null, () -> null);
     }
 
@@ -359,11 +365,11 @@ final class LinkSiteTest {
         try (LatticePlane a = LatticePlane.launch();
                 LatticePlane b = LatticePlane.launch();
                 LatticePlane c = LatticePlane.launch();
-                LinkEnd _ = LinkEnd.site(a, keysA, addressA, List.of("site-b"), LinkSite.Options.of(ordersA));
-                LinkEnd copy =
-                        LinkEnd.site(b, keysB, addressB, List.of("site-a", "site-c"), LinkSite.Options.of(ordersB))) {
+                Site _ = site(a, keysA, addressA, ordersA, "site-b").start();
+                Site copy =
+                        site(b, keysB, addressB, ordersB, "site-a", "site-c").start()) {
             await(() -> JournalDirectory.hasJournal(ordersB) && read(ordersB).size() == 1);
-            try (LinkEnd _ = LinkEnd.site(c, keysC, addressC, List.of("site-b"), LinkSite.Options.of(ordersC))) {
+            try (Site _ = site(c, keysC, addressC, ordersC, "site-b").start()) {
                 await(() -> knows(ordersB, "site-c") && knows(ordersC, "site-b"));
                 copy.awaitCaughtUp(TIMEOUT);
                 writeOne(ordersA);
@@ -425,14 +431,8 @@ final class LinkSiteTest {
     private void runUntil(final Callable<Boolean> condition, final Callable<?> then) throws Exception {
         try (LatticePlane a = LatticePlane.launch();
                 LatticePlane b = LatticePlane.launch();
-                LinkEnd _ = LinkEnd.site(
-                        b, keysB, addressB, List.of("site-a"), optionsB.apply(LinkSite.Options.of(ordersB)));
-                LinkEnd _ = LinkEnd.site(
-                        a,
-                        keysA,
-                        addressA,
-                        List.of("site-b"),
-                        LinkSite.Options.of(ordersA).creating())) {
+                Site _ = site(b, keysB, addressB, ordersB, "site-a").rewind(rewindsB).start();
+                Site _ = site(a, keysA, addressA, ordersA, "site-b").create(true).start()) {
             await(condition);
             then.call();
         }
@@ -464,20 +464,12 @@ final class LinkSiteTest {
     void shouldAddAStreamWithoutARestart() throws Exception {
         final List<Path> atA = new CopyOnWriteArrayList<>();
         final List<Path> atB = new CopyOnWriteArrayList<>();
-        try (LatticePlane a = LatticePlane.launch();
-                LatticePlane b = LatticePlane.launch();
-                LinkEnd _ = LinkEnd.site(
-                        b,
-                        keysB,
-                        addressB,
-                        List.of("site-a"),
-                        new LinkSite.Options(() -> atB, false, false, false, Retention.ALL));
-                LinkEnd _ = LinkEnd.site(
-                        a,
-                        keysA,
-                        addressA,
-                        List.of("site-b"),
-                        new LinkSite.Options(() -> atA, true, false, false, Retention.ALL))) {
+        final Site.Builder a = Site.builder(ordersA.getParent()).keys(keysA).listen(addressA).peer("site-b");
+        final Site.Builder b = Site.builder(ordersB.getParent()).keys(keysB).listen(addressB).peer("site-a");
+        a.plan().directories = () -> atA;
+        b.plan().directories = () -> atB;
+        try (Site _ = b.start();
+                Site _ = a.create(true).start()) {
             for (final String name : List.of("orders", "prices")) {
                 final Path directory = ordersA.resolveSibling(name);
                 atA.add(directory);

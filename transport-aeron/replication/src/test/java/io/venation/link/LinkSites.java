@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.Halves;
 import io.venation.MemoryFolder;
 import io.venation.SmallProfile;
 import io.venation.aeron.EmbeddedDriver;
@@ -12,9 +13,9 @@ import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
+import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.session.NodeConnections;
-import io.venation.session.Protocol;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.transfer.Turns;
@@ -51,9 +52,6 @@ abstract class LinkSites {
     final List<String> sinkLog = new ArrayList<>();
 
     /** Of the sources and sinks that the test starts next. */
-    Protocol sourceProtocol = LinkProtocol.PROTOCOL;
-
-    Protocol sinkProtocol = LinkProtocol.PROTOCOL;
     boolean deduplicates;
     int port;
     private long aheadNs;
@@ -139,42 +137,41 @@ abstract class LinkSites {
     }
 
     /** Starts a source at a new port, which the next sinks use. */
-    LinkSource source(final String... directories) throws IOException {
+    LinkAgent source(final String... directories) throws IOException {
         return source(context(), directories);
     }
 
-    LinkSource source(final SessionContext context, final String... directories) throws IOException {
+    LinkAgent source(final SessionContext context, final String... directories) throws IOException {
         port = FreePort.find();
-        return new LinkSource(
+        return Halves.source(
                 context,
                 SessionEndpoint.at("127.0.0.1", port),
                 Stream.of(directories)
-                        .map(directory -> new LinkSource.Options(
+                        .map(directory -> new Halves.Served(
                                 folder.resolve(directory), Retention.ALL, 1_440, _ -> null, sourceLog::add))
-                        .toList(),
-                sourceProtocol);
+                        .toList());
     }
 
-    LinkSink.Copy copy(final String stream, final String directory) {
-        return new LinkSink.Copy(
+    Halves.Copy copy(final String stream, final String directory) {
+        return new Halves.Copy(
                 stream,
                 false,
-                new LinkSink.Options(
+                new Halves.Copied(
                         folder.resolve(directory), "sink", false, deduplicates, Retention.ALL, sinkLog::add));
     }
 
-    LinkSink sink(final LinkSink.Copy... copies) throws IOException {
+    LinkAgent sink(final Halves.Copy... copies) throws IOException {
         return sink(context(), copies);
     }
 
-    LinkSink sink(final SessionContext context, final LinkSink.Copy... copies) throws IOException {
+    LinkAgent sink(final SessionContext context, final Halves.Copy... copies) throws IOException {
         final SessionEndpoint endpoint = SessionEndpoint.to("127.0.0.1", port, 0);
-        return new LinkSink(context, () -> endpoint, List.of(copies), sinkProtocol);
+        return Halves.sink(context, () -> endpoint, List.of(copies));
     }
 
     /** Checks that a sink ends, and why. */
-    void assertRefused(final String reason, final LinkSource source, final LinkSink.Copy copy) throws IOException {
-        try (LinkSink sink = sink(copy)) {
+    void assertRefused(final String reason, final LinkAgent source, final Halves.Copy copy) throws IOException {
+        try (LinkAgent sink = sink(copy)) {
             final String message = assertThrows(
                             AgentTerminationException.class, () -> Turns.until(() -> false, source, sink))
                     .getMessage();

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.protocol.HeaderFlyweight;
+import io.venation.Halves;
 import io.venation.aeron.RelayedLine;
 import io.venation.journal.JournalControl;
+import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.link.internal.wire.StallWatch;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Samples;
@@ -33,8 +35,8 @@ final class LinkStallTest extends LinkSites {
     private static final int SHORT_LENGTH = 1_000;
     private static final List<String> LONG_FRAME = List.of("x".repeat(5_000));
 
-    private LinkSource source;
-    private LinkSink sink;
+    private LinkAgent source;
+    private LinkAgent sink;
     /** Carries the messages and the frames of the source. */
     private RelayedLine line;
 
@@ -69,7 +71,7 @@ final class LinkStallTest extends LinkSites {
                 direct.frameChannel(),
                 direct.controlChannel(),
                 "aeron:udp?endpoint=" + SINK_HOST + ":" + line.port());
-        sink = new LinkSink(
+        sink = Halves.sink(
                 context(),
                 () -> relayed,
                 Stream.of(streams).map(name -> copy(name, "copy-" + name)).toList());
@@ -145,7 +147,7 @@ final class LinkStallTest extends LinkSites {
 
     /** Takes the lock without which the sink cannot force its first journal. */
     private void hangDisk() throws ReflectiveOperationException {
-        forceLock = (Lock) field(field(sink.journal(), "segments"), "lock");
+        forceLock = (Lock) field(field(sink.sink().journal(), "segments"), "lock");
         forceLock.lock();
     }
 
@@ -182,7 +184,7 @@ final class LinkStallTest extends LinkSites {
         connect("a");
         hangDisk();
         write("a", LONG_FRAME);
-        until(() -> sink.journal().next() == 2);
+        until(() -> sink.sink().journal().next() == 2);
         outlastStall();
         assertStalled(StallCause.SINK_DISK, "a", "copy-a");
     }
@@ -192,7 +194,7 @@ final class LinkStallTest extends LinkSites {
         connect("a", "b");
         hangDisk();
         write("a", LONG_FRAME);
-        until(() -> sink.journal().next() == 2);
+        until(() -> sink.sink().journal().next() == 2);
         for (int i = 0; i < BEATS; i++) {
             write("b", LONG_FRAME);
             until(() -> areCopied("b"));

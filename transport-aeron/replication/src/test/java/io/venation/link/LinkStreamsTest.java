@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.venation.Halves;
 import io.venation.SmallDisk;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.FreePort;
@@ -16,6 +17,7 @@ import io.venation.journal.JournalReader;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.FrameLocation;
+import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.link.internal.proof.SignedHeads;
 import io.venation.receipt.Suite;
 import io.venation.security.KeyDirectory;
@@ -55,8 +57,8 @@ final class LinkStreamsTest extends LinkSites {
                             .mapToObj(length -> name.repeat(Math.clamp(length, 0, LatticeFrame.LENGTH)))
                             .toList());
         }
-        try (LinkSource source = source(names);
-                LinkSink sink = sink(copy("a", "a2"), copy("b", "b2"), copy("c", "c2"))) {
+        try (LinkAgent source = source(names);
+                LinkAgent sink = sink(copy("a", "a2"), copy("b", "b2"), copy("c", "c2"))) {
             Turns.until(() -> areCopied(names), source, sink);
         }
         for (final String name : names) {
@@ -80,8 +82,8 @@ final class LinkStreamsTest extends LinkSites {
                         SystemEpochClock.INSTANCE,
                         false)
                 .close();
-        try (LinkSource source = source("messages", "bytes");
-                LinkSink sink = sink(copy("messages", "m"), copy("bytes", "b"))) {
+        try (LinkAgent source = source("messages", "bytes");
+                LinkAgent sink = sink(copy("messages", "m"), copy("bytes", "b"))) {
             Turns.until(() -> logged("connected to") == 2, source, sink);
             writeMessage("messages", 30_000);
             write("bytes", List.of("text"));
@@ -95,13 +97,13 @@ final class LinkStreamsTest extends LinkSites {
 
     @Test
     void shouldAskForTheStreamOnlyIfThereIsAChoice() throws Exception {
-        try (LinkSource source = source("orders", "prices")) {
+        try (LinkAgent source = source("orders", "prices")) {
             assertRefused("has several streams. Choose one with --stream: orders, prices", source, copy("", "copy"));
             assertRefused("has no stream ../orders", source, copy("../orders", "copy"));
             assertFalse(Files.exists(folder.resolve("copy")));
             for (final String name : List.of("prices", "")) {
                 sinkLog.clear();
-                try (LinkSink sink = sink(copy(name, "copy"))) {
+                try (LinkAgent sink = sink(copy(name, "copy"))) {
                     Turns.until(() -> logged("connected to the stream prices") == 1, source, sink);
                 }
             }
@@ -125,8 +127,8 @@ final class LinkStreamsTest extends LinkSites {
     @Test
     void shouldTakeTurnsUnderBackPressure() throws Exception {
         final int count = 800;
-        try (LinkSource source = source("a", "b");
-                LinkSink sink = sink(copy("a", "a2"), copy("b", "b2"))) {
+        try (LinkAgent source = source("a", "b");
+                LinkAgent sink = sink(copy("a", "a2"), copy("b", "b2"))) {
             Turns.until(() -> logged("connected to") == 2, source, sink);
             write("a", texts("a".repeat(12_000), count));
             write("b", texts("b".repeat(12_000), count));
@@ -141,10 +143,10 @@ final class LinkStreamsTest extends LinkSites {
 
     @Test
     void shouldKeepIdleStreamsConnected() throws Exception {
-        try (LinkSource source = source("a", "b");
-                LinkSink sink = sink(copy("a", "a2"), copy("b", "b2"))) {
+        try (LinkAgent source = source("a", "b");
+                LinkAgent sink = sink(copy("a", "a2"), copy("b", "b2"))) {
             Turns.until(() -> logged("connected to") == 2, source, sink);
-            final PeerStatus status = source.control().peer("sink");
+            final PeerStatus status = Halves.control(source).peer("sink");
             for (int second = 0; second < 12; second++) {
                 status.durable(0, 0);
                 skipSecond();
@@ -169,8 +171,8 @@ final class LinkStreamsTest extends LinkSites {
             write(name, texts(name, 40));
         }
         flip("damaged", 5);
-        try (LinkSource source = source("good", "damaged", "foreign", "deleted");
-                LinkSink sink = sink(
+        try (LinkAgent source = source("good", "damaged", "foreign", "deleted");
+                LinkAgent sink = sink(
                         copy("damaged", "damaged2"),
                         copy("foreign", "foreign2"),
                         copy("deleted", "deleted2"),
@@ -205,8 +207,8 @@ final class LinkStreamsTest extends LinkSites {
     void shouldContinueBesideAFullDisk() throws Exception {
         final Path disk = Files.createDirectory(folder.resolve("disk"));
         assumeTrue(SmallDisk.mount(disk, "size=3m"), "skipped: this user cannot mount a small disk");
-        try (LinkSource source = source("a", "b");
-                LinkSink sink = sink(copy("a", "disk/a"), copy("b", "b2"))) {
+        try (LinkAgent source = source("a", "b");
+                LinkAgent sink = sink(copy("a", "disk/a"), copy("b", "b2"))) {
             Turns.until(() -> logged("connected to") == 2, source, sink);
             SmallDisk.fillUp(disk);
             write("a", texts("a".repeat(12_000), 100));
@@ -254,9 +256,9 @@ final class LinkStreamsTest extends LinkSites {
         try (EmbeddedDriver second = EmbeddedDriver.launch();
                 NodeConnections sourceNodes = new NodeConnections(driver, sourceKeys, System::nanoTime);
                 NodeConnections sinkNodes = new NodeConnections(second, sinkKeys, System::nanoTime);
-                LinkSource source = source(context(driver, sourceNodes), "hidden", "a", "b", "secret")) {
+                LinkAgent source = source(context(driver, sourceNodes), "hidden", "a", "b", "secret")) {
             final SessionContext context = context(second, sinkNodes);
-            try (LinkSink sink =
+            try (LinkAgent sink =
                     sink(context, copy("a", "a2"), copy("b", "b2"), copy("secret", "s"), copy("absent", "x"))) {
                 Turns.until(() -> areCopied("a", "b") && logged("not allowed") == 2, source, sink);
                 assertEquals(2, logged("missing permission. This site may read: a, b;"), sinkLog::toString);
@@ -270,7 +272,7 @@ final class LinkStreamsTest extends LinkSites {
                 Turns.until(() -> areCopied("b"), source, sink);
                 assertEquals(2, logged("connected to"));
             }
-            try (LinkSink sink = sink(context, copy("", "only"))) {
+            try (LinkAgent sink = sink(context, copy("", "only"))) {
                 Turns.until(() -> logged("connected to the stream b") == 2, source, sink);
             }
         }

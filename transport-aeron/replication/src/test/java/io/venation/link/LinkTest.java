@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.Format1Journal;
+import io.venation.Halves;
 import io.venation.SmallDisk;
 import io.venation.SmallProfile;
 import io.venation.aeron.EmbeddedDriver;
@@ -22,6 +23,7 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.FrameLocation;
+import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.link.internal.write.Originals;
 import io.venation.receipt.Suite;
 import io.venation.session.SessionContext;
@@ -116,19 +118,19 @@ final class LinkTest {
         return SessionContext.of(driver.aeron(), kernels);
     }
 
-    private LinkSource source(final Path directory, final int mtu) throws IOException {
-        return new LinkSource(
+    private LinkAgent source(final Path directory, final int mtu) throws IOException {
+        return Halves.source(
                 context(),
                 SessionEndpoint.at("127.0.0.1", port),
-                new LinkSource.Options(directory, kept, mtu, publication -> null, log::add));
+                new Halves.Served(directory, kept, mtu, publication -> null, log::add));
     }
 
-    private LinkSink sink(final String name, final boolean restarts) throws IOException {
+    private LinkAgent sink(final String name, final boolean restarts) throws IOException {
         final int sourcePort = port;
-        return new LinkSink(
+        return Halves.sink(
                 context(),
                 () -> SessionEndpoint.to("127.0.0.1", sourcePort, 0),
-                new LinkSink.Options(
+                new Halves.Copied(
                         folder.resolve(name), name, restarts, name.startsWith("deduplicated"), kept, log::add));
     }
 
@@ -150,10 +152,10 @@ final class LinkTest {
         }
     }
 
-    private static boolean hasAll(final LinkSource source, final String... sinks) {
+    private static boolean hasAll(final LinkAgent source, final String... sinks) {
         return Stream.of(sinks)
-                .allMatch(name -> source.control().peer(name).durable()
-                        == source.control().durable());
+                .allMatch(name -> Halves.control(source).peer(name).durable()
+                        == Halves.control(source).durable());
     }
 
     /** Compares all segments of two journals, except for the zeroes that a running sink keeps at their end. */
@@ -185,13 +187,13 @@ final class LinkTest {
     @ValueSource(ints = {0, 1_440})
     void shouldCopyAStreamToTwoSinks(final int mtu) throws Exception {
         write(40);
-        try (LinkSource source = source(origin, mtu);
-                LinkSink first = sink("first", false);
-                LinkSink second = sink("second", false)) {
+        try (LinkAgent source = source(origin, mtu);
+                LinkAgent first = sink("first", false);
+                LinkAgent second = sink("second", false)) {
             Turns.until(() -> hasAll(source, "first", "second"), source, first, second);
             write(30);
             Turns.until(() -> hasAll(source, "first", "second"), source, first, second);
-            assertEquals(70, source.control().replicated(2));
+            assertEquals(70, Halves.control(source).replicated(2));
             Turns.until(() -> counter("venation link frames durable there: second") == 70, source, first, second);
             // The driver adds the counters one by one, and each begins with 0. Loopback is not measured.
             Turns.until(() -> counter("venation link loss ppm: second") == PeerStatus.UNKNOWN, source, first, second);
@@ -207,15 +209,15 @@ final class LinkTest {
         write(10);
         final byte[] old = Files.readAllBytes(origin.resolve("control"));
         write(10);
-        try (LinkSource source = source(origin, 0);
-                LinkSink sink = sink("copy", false)) {
+        try (LinkAgent source = source(origin, 0);
+                LinkAgent sink = sink("copy", false)) {
             Turns.until(() -> hasAll(source, "copy"), source, sink);
         }
         Files.write(origin.resolve("control"), old);
         port = FreePort.find();
-        try (LinkSource source = source(origin, 0);
-                LinkSink sink = sink("copy", false)) {
-            assertEquals(20, source.control().durable());
+        try (LinkAgent source = source(origin, 0);
+                LinkAgent sink = sink("copy", false)) {
+            assertEquals(20, Halves.control(source).durable());
             Turns.until(() -> hasAll(source, "copy"), source, sink);
         }
     }
@@ -224,10 +226,10 @@ final class LinkTest {
     @Test
     void shouldSendOnlyDurableFrames() throws Exception {
         try (LinkWriter writer = LinkWriter.open(origin, kernels, new Acknowledgement.Durable(), Retention.ALL);
-                LinkSource source = source(origin, 0);
-                LinkSink sink = sink("copy", false)) {
+                LinkAgent source = source(origin, 0);
+                LinkAgent sink = sink("copy", false)) {
             assertEquals(0, writer.offer(payload, 0, 1));
-            final PeerStatus copy = source.control().peer("copy");
+            final PeerStatus copy = Halves.control(source).peer("copy");
             Turns.until(copy::isStreaming, source, sink);
             for (int i = 0; i < 2; i++) { // the sink answers a message of the source, and reports its frames
                 final long heardMs = copy.heardMs();
@@ -245,17 +247,17 @@ final class LinkTest {
     @Test
     void shouldCopyACopy() throws Exception {
         write(20);
-        try (LinkSource source = source(origin, 0);
-                LinkSink first = sink("first", false)) {
+        try (LinkAgent source = source(origin, 0);
+                LinkAgent first = sink("first", false)) {
             Turns.until(() -> hasAll(source, "first"), source, first);
             final String sourceName = "127.0.0.1:" + port;
             port = FreePort.find();
-            try (LinkSource copy = source(folder.resolve("first"), 0);
-                    LinkSink second = sink("second", false)) {
+            try (LinkAgent copy = source(folder.resolve("first"), 0);
+                    LinkAgent second = sink("second", false)) {
                 write(20);
                 Turns.until(() -> hasAll(source, "first") && hasAll(copy, "second"), source, first, copy, second);
-                Turns.until(() -> copy.control().peer(sourceName).isStreaming(), source, first, copy, second);
-                assertEquals(40, copy.control().peer("second").durable());
+                Turns.until(() -> Halves.control(copy).peer(sourceName).isStreaming(), source, first, copy, second);
+                assertEquals(40, Halves.control(copy).peer("second").durable());
             }
         }
         assertSame(origin, folder.resolve("second"));
@@ -266,8 +268,8 @@ final class LinkTest {
         write(20);
         final Path copy = folder.resolve("copy");
         final Path backup = folder.resolve("backup");
-        try (LinkSource source = source(origin, 0)) {
-            try (LinkSink sink = sink("copy", false)) {
+        try (LinkAgent source = source(origin, 0)) {
+            try (LinkAgent sink = sink("copy", false)) {
                 Turns.until(() -> hasAll(source, "copy"), source, sink);
             }
             Files.createDirectory(backup);
@@ -277,20 +279,20 @@ final class LinkTest {
                 }
             }
             write(20);
-            try (LinkSink sink = sink("copy", false)) {
+            try (LinkAgent sink = sink("copy", false)) {
                 Turns.until(() -> hasAll(source, "copy"), source, sink);
             }
         }
         write(20);
-        try (LinkSource source = source(origin, 0)) {
-            try (LinkSink sink = sink("copy", false)) {
+        try (LinkAgent source = source(origin, 0)) {
+            try (LinkAgent sink = sink("copy", false)) {
                 Turns.until(() -> hasAll(source, "copy"), source, sink);
             }
             assertSame(origin, copy);
             IoUtil.delete(copy.toFile(), false);
             Files.move(backup, copy);
-            try (LinkSink sink = sink("copy", false)) {
-                Turns.until(() -> source.control().peer("copy").durable() == 20, source, sink);
+            try (LinkAgent sink = sink("copy", false)) {
+                Turns.until(() -> Halves.control(source).peer("copy").durable() == 20, source, sink);
                 Turns.until(() -> hasAll(source, "copy"), source, sink);
             }
         }
@@ -302,8 +304,8 @@ final class LinkTest {
     void shouldContinueAfterATornTailAtBothEnds() throws Exception {
         write(10);
         final Path copy = folder.resolve("copy");
-        try (LinkSource source = source(origin, 0);
-                LinkSink sink = sink("copy", false)) {
+        try (LinkAgent source = source(origin, 0);
+                LinkAgent sink = sink("copy", false)) {
             Turns.until(() -> hasAll(source, "copy"), source, sink);
         }
         final String segment = "frames-0000000000000000";
@@ -313,9 +315,9 @@ final class LinkTest {
         Files.write(copy.resolve(segment), Arrays.copyOf(bytes, (int)
                 FrameLocation.of(copy, 7).payloadOffset()));
         write(10);
-        try (LinkSource source = source(origin, 0);
-                LinkSink sink = sink("copy", false)) {
-            Turns.until(() -> source.control().peer("copy").durable() == 20, source, sink);
+        try (LinkAgent source = source(origin, 0);
+                LinkAgent sink = sink("copy", false)) {
+            Turns.until(() -> Halves.control(source).peer("copy").durable() == 20, source, sink);
         }
         assertSame(origin, copy);
     }
@@ -323,13 +325,13 @@ final class LinkTest {
     @Test
     void shouldAcknowledgeAFrameOnlyAtTheSecondSite() throws Exception {
         try (LinkWriter writer = LinkWriter.open(origin, kernels, new Acknowledgement.Replicated(2), Retention.ALL);
-                LinkSource source = source(origin, 0);
-                LinkSink first = sink("first", false)) {
+                LinkAgent source = source(origin, 0);
+                LinkAgent first = sink("first", false)) {
             writer.offer(payload, 0, 1);
             writer.commit().doWork();
-            Turns.until(() -> source.control().peer("first").durable() == 1, source, first);
+            Turns.until(() -> Halves.control(source).peer("first").durable() == 1, source, first);
             assertEquals(0, writer.acknowledged());
-            try (LinkSink second = sink("second", false)) {
+            try (LinkAgent second = sink("second", false)) {
                 Turns.until(() -> writer.acknowledged() == 1, source, first, second);
             }
         }
@@ -351,21 +353,21 @@ final class LinkTest {
         final Path copy = folder.resolve("copy");
         kept = TWO_SEGMENTS;
         try (LinkWriter writer = LinkWriter.open(origin, kernels, new Acknowledgement.Replicated(1), kept);
-                LinkSource source = source(origin, 0)) {
+                LinkAgent source = source(origin, 0)) {
             for (int i = 0; i < count; i++) {
                 writer.offer(payload, 0, 1);
             }
             writer.commit().doWork();
             source.doWork();
-            assertEquals(List.of(0L, 0L), List.of(source.control().first(), writer.acknowledged()));
+            assertEquals(List.of(0L, 0L), List.of(Halves.control(source).first(), writer.acknowledged()));
             kept = Retention.ALL;
-            try (LinkSink sink = sink("copy", false)) {
+            try (LinkAgent sink = sink("copy", false)) {
                 Turns.until(() -> writer.acknowledged() == count, source, sink);
             }
             assertEquals(0, read(copy, 0));
-            Turns.until(() -> source.control().first() == 3 * SEGMENT_FRAMES, source);
+            Turns.until(() -> Halves.control(source).first() == 3 * SEGMENT_FRAMES, source);
             kept = TWO_SEGMENTS;
-            try (LinkSink sink = sink("copy", false);
+            try (LinkAgent sink = sink("copy", false);
                     JournalControl control = JournalControl.open(copy)) {
                 Turns.until(() -> control.first() == 3 * SEGMENT_FRAMES, source, sink);
             }
@@ -375,12 +377,12 @@ final class LinkTest {
     @Test
     void shouldShowAnUnreachableSinkInTheCounters() throws Exception {
         write(10);
-        try (LinkSource source = source(origin, 0)) {
-            try (LinkSink sink = sink("copy", false)) {
+        try (LinkAgent source = source(origin, 0)) {
+            try (LinkAgent sink = sink("copy", false)) {
                 Turns.until(() -> hasAll(source, "copy"), source, sink);
             }
-            Turns.until(() -> !source.control().peer("copy").isStreaming(), source);
-            source.control().peer("copy").line(1, 1, 1, 1); // as if the last connection had measured this
+            Turns.until(() -> !Halves.control(source).peer("copy").isStreaming(), source);
+            Halves.control(source).peer("copy").line(1, 1, 1, 1); // as if the last connection had measured this
             write(3);
             Turns.until(
                     () -> counter("venation link ms behind: copy") > 0
@@ -396,22 +398,22 @@ final class LinkTest {
     void shouldRefuseAnotherHistory() throws Exception {
         write(20);
         final Path copy = folder.resolve("copy");
-        try (LinkSource source = source(origin, 0);
-                LinkSink sink = sink("copy", false)) {
+        try (LinkAgent source = source(origin, 0);
+                LinkAgent sink = sink("copy", false)) {
             Turns.until(() -> hasAll(source, "copy"), source, sink);
         }
         assertThrows(StoreException.class, () -> write(copy, 3, Retention.ALL));
-        FrameJournal.takeOver(copy, kernels, SystemEpochClock.INSTANCE);
+        Halves.failOver(copy);
         write(copy, 3, Retention.ALL); // both sites write to the stream
         firstValue = 1_000;
         write(5);
         create(folder.resolve("other"), SEGMENT_FRAMES, kernels);
         write(folder.resolve("other"), 3, Retention.ALL);
-        try (LinkSource source = source(origin, 0)) {
+        try (LinkAgent source = source(origin, 0)) {
             for (final String name : List.of("copy", "other")) {
                 final Path file = folder.resolve(name).resolve("frames-0000000000000000");
                 final byte[] before = Files.readAllBytes(file);
-                try (LinkSink sink = sink(name, true)) {
+                try (LinkAgent sink = sink(name, true)) {
                     final AgentTerminationException refused =
                             assertThrows(AgentTerminationException.class, () -> Turns.until(() -> false, source, sink));
                     assertTrue(refused.getMessage().contains("has another history"), refused.getMessage());
@@ -425,22 +427,22 @@ final class LinkTest {
     void shouldContinueAfterDeletedFramesOnlyOnRequest() throws Exception {
         write(10);
         final Path copy = folder.resolve("copy");
-        try (LinkSource source = source(origin, 0)) {
-            try (LinkSink sink = sink("copy", false)) {
+        try (LinkAgent source = source(origin, 0)) {
+            try (LinkAgent sink = sink("copy", false)) {
                 Turns.until(() -> hasAll(source, "copy"), source, sink);
             }
             write(origin, 5 * SEGMENT_FRAMES, TWO_SEGMENTS);
-            final long first = source.control().first();
+            final long first = Halves.control(source).first();
             assertTrue(first > 10);
-            try (LinkSink sink = sink("copy", false)) {
+            try (LinkAgent sink = sink("copy", false)) {
                 final AgentTerminationException refused =
                         assertThrows(AgentTerminationException.class, () -> Turns.until(() -> false, source, sink));
                 assertTrue(
                         refused.getMessage().contains("no longer has the frames from 10 to " + (first - 1)),
                         refused.getMessage());
             }
-            try (LinkSink sink = sink("copy", true);
-                    LinkSink created = sink("new", false)) {
+            try (LinkAgent sink = sink("copy", true);
+                    LinkAgent created = sink("new", false)) {
                 Turns.until(() -> hasAll(source, "copy", "new"), source, sink, created);
             }
             assertSame(origin, copy);
@@ -455,7 +457,7 @@ final class LinkTest {
                 while (reader.poll((sequence, buffer, offset, length) -> read.add(sequence)) > 0) {
                     // until the end
                 }
-                assertEquals(source.control().written() - 1, read.getLast());
+                assertEquals(Halves.control(source).written() - 1, read.getLast());
             }
         }
     }
@@ -465,30 +467,30 @@ final class LinkTest {
     void shouldCopyACopyWithAGapOnRequest() throws Exception {
         write(10);
         final Path copy = folder.resolve("copy");
-        try (LinkSource source = source(origin, 0)) {
-            try (LinkSink sink = sink("copy", false)) {
+        try (LinkAgent source = source(origin, 0)) {
+            try (LinkAgent sink = sink("copy", false)) {
                 Turns.until(() -> hasAll(source, "copy"), source, sink);
             }
             write(origin, 5 * SEGMENT_FRAMES, TWO_SEGMENTS);
-            final long first = source.control().first();
-            try (LinkSink sink = sink("copy", true)) {
+            final long first = Halves.control(source).first();
+            try (LinkAgent sink = sink("copy", true)) {
                 Turns.until(() -> hasAll(source, "copy"), source, sink);
                 port = FreePort.find();
-                try (LinkSource second = source(copy, 0)) {
-                    try (LinkSink refused = sink("second", false)) {
+                try (LinkAgent second = source(copy, 0)) {
+                    try (LinkAgent refused = sink("second", false)) {
                         final AgentTerminationException ended = assertThrows(
                                 AgentTerminationException.class, () -> Turns.until(() -> false, second, refused));
                         assertTrue(
                                 ended.getMessage().contains("no longer has the frames from 10 to " + (first - 1)),
                                 ended.getMessage());
                     }
-                    try (LinkSink third = sink("second", true)) {
+                    try (LinkAgent third = sink("second", true)) {
                         Turns.until(() -> hasAll(second, "second"), second, third);
                         write(SEGMENT_FRAMES);
                         Turns.until(
                                 () -> hasAll(source, "copy") && hasAll(second, "second"), source, sink, second, third);
                     }
-                    assertEquals(JournalControl.NOT_DAMAGED, second.control().damaged());
+                    assertEquals(JournalControl.NOT_DAMAGED, Halves.control(second).damaged());
                 }
             }
             assertEquals(first, JournalGap.list(copy).getFirst().end());
@@ -547,9 +549,9 @@ final class LinkTest {
         write(4 * SEGMENT_FRAMES + 3);
         final Path directory = folder.resolve(damaged);
         final Path intact = folder.resolve("intact");
-        try (LinkSource source = source(origin, 0);
-                LinkSink sink = sink("copy", false);
-                LinkSink other = sink("intact", false)) {
+        try (LinkAgent source = source(origin, 0);
+                LinkAgent sink = sink("copy", false);
+                LinkAgent other = sink("intact", false)) {
             Turns.until(() -> hasAll(source, "copy", "intact"), source, sink, other);
             damage(directory, location(3).payloadOffset());
             damage(directory, location(3).digestOffset());
@@ -576,8 +578,8 @@ final class LinkTest {
         useFormat1("copy");
         write(2 * SEGMENT_FRAMES + 3);
         final Path directory = folder.resolve(damaged);
-        try (LinkSource source = source(origin, 0);
-                LinkSink sink = sink("copy", false)) {
+        try (LinkAgent source = source(origin, 0);
+                LinkAgent sink = sink("copy", false)) {
             Turns.until(() -> hasAll(source, "copy"), source, sink);
             damage(directory, location(5).lengthOffset());
             final StoreException changed = assertThrows(StoreException.class, () -> read(directory, 0));
@@ -599,9 +601,9 @@ final class LinkTest {
             useFormat1("copy", "late");
         }
         write(2 * SEGMENT_FRAMES);
-        try (LinkSource source = source(origin, 0);
-                LinkSink sink = sink("copy", false);
-                LinkSink late = sink("late", false)) {
+        try (LinkAgent source = source(origin, 0);
+                LinkAgent sink = sink("copy", false);
+                LinkAgent late = sink("late", false)) {
             Turns.until(() -> hasAll(source, "copy"), source, sink);
             damage(origin, location(5).lengthOffset());
             Turns.until(() -> hasAll(source, "late"), source, sink, late);
@@ -614,11 +616,11 @@ final class LinkTest {
     @Test
     void shouldRepairTheFirstHeaderFromASink() throws Exception {
         write(origin, 5 * SEGMENT_FRAMES, TWO_SEGMENTS);
-        try (LinkSource source = source(origin, 0);
-                LinkSink sink = sink("copy", false);
-                LinkSink late = sink("late", false)) {
+        try (LinkAgent source = source(origin, 0);
+                LinkAgent sink = sink("copy", false);
+                LinkAgent late = sink("late", false)) {
             Turns.until(() -> hasAll(source, "copy"), source, sink);
-            damage(origin, source.control().first(), 40);
+            damage(origin, Halves.control(source).first(), 40);
             Turns.until(() -> hasAll(source, "late"), source, sink, late);
         }
         assertSame(folder.resolve("copy"), origin);
@@ -628,11 +630,11 @@ final class LinkTest {
     @Test
     void shouldLogOnlyTheFirstFramesOfARepairedSegment() throws Exception {
         write(3 * SEGMENT_FRAMES);
-        try (LinkSource source = source(origin, 0);
-                LinkSink sink = sink("copy", false)) {
+        try (LinkAgent source = source(origin, 0);
+                LinkAgent sink = sink("copy", false)) {
             Turns.until(() -> hasAll(source, "copy"), source, sink);
             Files.delete(origin.resolve("frames-%016d".formatted(SEGMENT_FRAMES)));
-            try (LinkSink late = sink("late", false)) {
+            try (LinkAgent late = sink("late", false)) {
                 Turns.until(() -> hasAll(source, "late"), source, sink, late);
             }
         }
@@ -647,14 +649,14 @@ final class LinkTest {
     @Test
     void shouldRepairAReceiptWhenItsSinkReturns() throws Exception {
         write(SEGMENT_FRAMES + 9);
-        try (LinkSource source = source(origin, 0)) {
-            try (LinkSink sink = sink("copy", false)) {
+        try (LinkAgent source = source(origin, 0)) {
+            try (LinkAgent sink = sink("copy", false)) {
                 Turns.until(() -> hasAll(source, "copy"), source, sink);
             }
             damage(origin, location(3).receiptOffset());
             damage(origin, location(5).digestOffset());
             write(3);
-            try (LinkSink sink = sink("copy", false)) {
+            try (LinkAgent sink = sink("copy", false)) {
                 Turns.until(() -> hasAll(source, "copy"), source, sink);
             }
         }
@@ -666,9 +668,9 @@ final class LinkTest {
     @Tag("slow")
     void shouldRepairAFrameThatASinkHasRejected() throws Exception {
         write(2 * SEGMENT_FRAMES);
-        try (LinkSource source = source(origin, 0);
-                LinkSink sink = sink("copy", false);
-                LinkSink late = sink("late", false)) {
+        try (LinkAgent source = source(origin, 0);
+                LinkAgent sink = sink("copy", false);
+                LinkAgent late = sink("late", false)) {
             Turns.until(() -> hasAll(source, "copy"), source, sink);
             damage(origin, location(3).payloadOffset());
             Turns.until(() -> hasAll(source, "late"), source, sink, late);
@@ -681,8 +683,8 @@ final class LinkTest {
     void shouldContinueWhenAFullDiskHasSpaceAgain() throws Exception {
         final Path disk = Files.createDirectory(folder.resolve("disk"));
         assumeTrue(SmallDisk.mount(disk, "size=3m"), "skipped: this user cannot mount a small disk");
-        try (LinkSource source = source(origin, 0);
-                LinkSink sink = sink("disk/copy", false)) {
+        try (LinkAgent source = source(origin, 0);
+                LinkAgent sink = sink("disk/copy", false)) {
             write(10);
             Turns.until(() -> hasAll(source, "disk/copy"), source, sink);
             SmallDisk.fillUp(disk);
@@ -730,11 +732,11 @@ final class LinkTest {
     @Test
     void shouldSendRepeatedFramesOnce() throws Exception {
         write(30);
-        try (LinkSource source = new LinkSource(
+        try (LinkAgent source = Halves.source(
                         context().counted(),
                         SessionEndpoint.at("127.0.0.1", port),
-                        new LinkSource.Options(origin, kept, 0, _ -> null, log::add));
-                LinkSink sink = sink("deduplicated", false)) {
+                        new Halves.Served(origin, kept, 0, _ -> null, log::add));
+                LinkAgent sink = sink("deduplicated", false)) {
             Turns.until(() -> hasAll(source, "deduplicated"), source, sink);
             firstValue = 20;
             write(30); // 10 repeats and 20 new ones
@@ -765,10 +767,10 @@ final class LinkTest {
     @Test
     void shouldUseTheSmallMtuOfASinkForAllStreams() throws Exception {
         write(1);
-        final LinkSink.Options options =
-                new LinkSink.Options(folder.resolve("copy"), "copy", false, false, kept, log::add);
-        try (LinkSource source = source(origin, 0);
-                LinkSink sink = new LinkSink(context(), () -> SessionEndpoint.to("127.0.0.1", port, 1_216), options)) {
+        final Halves.Copied options =
+                new Halves.Copied(folder.resolve("copy"), "copy", false, false, kept, log::add);
+        try (LinkAgent source = source(origin, 0);
+                LinkAgent sink = Halves.sink(context(), () -> SessionEndpoint.to("127.0.0.1", port, 1_216), options)) {
             Turns.until(() -> hasAll(source, "copy"), source, sink);
             driver.aeron()
                     .countersReader()
@@ -780,9 +782,9 @@ final class LinkTest {
     @Test
     void shouldOpenAJournalThatAppearsLater() throws Exception {
         write(5);
-        try (LinkSource source = source(origin, 0);
-                LinkSink late = sink("copy", false)) {
-            try (LinkSink first = sink("disk", false)) {
+        try (LinkAgent source = source(origin, 0);
+                LinkAgent late = sink("copy", false)) {
+            try (LinkAgent first = sink("disk", false)) {
                 Turns.until(() -> hasAll(source, "disk"), source, first);
             }
             Files.move(folder.resolve("disk"), folder.resolve("copy"));

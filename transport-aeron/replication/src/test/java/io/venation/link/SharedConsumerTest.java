@@ -5,14 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.Halves;
 import io.venation.aeron.EmbeddedDriver;
-import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.StreamContent;
 import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.ReadPosition;
 import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SharedRoom;
+import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.message.MessageHandler;
 import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
@@ -26,7 +27,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
 
 /** Moves a shared consumer between sites that a source and a sink connect. */
@@ -62,8 +62,8 @@ final class SharedConsumerTest extends LinkSites {
     }
 
     private void connect(final String from, final String to, final BooleanSupplier condition) throws Exception {
-        try (LinkSource source = source(from);
-                LinkSink sink = sink(new LinkSink.Copy("", true, copy("", to).options()))) {
+        try (LinkAgent source = source(from);
+                LinkAgent sink = sink(new Halves.Copy("", true, copy("", to).options()))) {
             sinkLog.clear();
             Turns.until(() -> logged("connected to") > 0 && areCopied(from) && condition.getAsBoolean(), source, sink);
         }
@@ -74,7 +74,7 @@ final class SharedConsumerTest extends LinkSites {
     }
 
     private void takeOver(final String site) throws IOException {
-        FrameJournal.takeOver(folder.resolve(site), kernels, SystemEpochClock.INSTANCE);
+        Halves.failOver(folder.resolve(site));
     }
 
     private static List<String> drain(final LinkReader reader) throws IOException {
@@ -117,10 +117,10 @@ final class SharedConsumerTest extends LinkSites {
         write("a", texts("m", 9));
         shareAt("a", 7);
         agree("a", "b", 7);
-        try (LinkSource first = source("a");
-                LinkSink second = sink(copy("", "b"));
-                LinkSource relay = source("b");
-                LinkSink third = sink(copy("", "c"))) {
+        try (LinkAgent first = source("a");
+                LinkAgent second = sink(copy("", "b"));
+                LinkAgent relay = source("b");
+                LinkAgent third = sink(copy("", "c"))) {
             Turns.until(() -> areCopied("b") && position("c") == 7, first, second, relay, third);
             shareAt("c", 2);
             Turns.until(() -> position("a") == 2, first, second, relay, third);
@@ -223,8 +223,8 @@ final class SharedConsumerTest extends LinkSites {
         try (EmbeddedDriver second = EmbeddedDriver.launch();
                 NodeConnections sourceNodes = new NodeConnections(driver, sourceKeys, System::nanoTime);
                 NodeConnections sinkNodes = new NodeConnections(second, sinkKeys, System::nanoTime);
-                LinkSource source = source(context(driver, sourceNodes), "drill", "a");
-                LinkSink sink = sink(context(second, sinkNodes), copy("drill", "drill2"), copy("a", "a2"))) {
+                LinkAgent source = source(context(driver, sourceNodes), "drill", "a");
+                LinkAgent sink = sink(context(second, sinkNodes), copy("drill", "drill2"), copy("a", "a2"))) {
             Turns.until(() -> areCopied("drill", "a") && position("drill2") == 1 && position("a2") == 1, source, sink);
             shareAt("drill2", 5);
             for (long next = 2; next <= 4; next++) { // these round trips would let the other position arrive

@@ -4,13 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.venation.Halves;
 import io.venation.journal.internal.FrameLocation;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.Worker;
 import io.venation.link.internal.aeron.AgentTurns;
+import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.link.internal.aeron.SessionChannel;
 import io.venation.link.internal.aeron.Threads;
 import io.venation.link.internal.sink.Sink;
+import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.transfer.Turns;
@@ -74,7 +77,7 @@ class SinkWorkersTest extends LinkSites {
         }
     }
 
-    private Sink sink(final int handOverCount, final LinkSink.Copy... copies) throws IOException {
+    private Sink sink(final int handOverCount, final Halves.Copy... copies) throws IOException {
         final SessionContext context = context();
         final Environment real = Threads.environment(context, new AgentTurns(context.aeron()));
         final SessionEndpoint endpoint = SessionEndpoint.to("127.0.0.1", port, 0);
@@ -91,8 +94,8 @@ class SinkWorkersTest extends LinkSites {
                         real.refusedDatagrams(),
                         handOverCount,
                         real.processId()),
-                SessionChannel.dialer(context, sinkProtocol, () -> endpoint),
-                Stream.of(copies).map(LinkSink.Copy::flatten).toList());
+                SessionChannel.dialer(context, LinkProtocol.PROTOCOL, () -> endpoint),
+                Stream.of(copies).map(Halves.Copy::flatten).toList());
     }
 
     private long usedCount(final String prefix) {
@@ -104,7 +107,7 @@ class SinkWorkersTest extends LinkSites {
     void shouldGiveEachStreamItsWorkersOnlyWithSpareCores(final int handOverCount) throws Exception {
         write("a", texts("a".repeat(9_000), 403));
         write("b", texts("b", 403));
-        try (LinkSource source = source("a", "b");
+        try (LinkAgent source = source("a", "b");
                 Sink sink = sink(handOverCount, copy("a", "a2"), copy("b", "b2"))) {
             final Agent turn = Turns.of(sink::doWork);
             Turns.until(() -> areCopied("a", "b"), source, turn);
@@ -127,7 +130,7 @@ class SinkWorkersTest extends LinkSites {
         final byte[] bytes = Files.readAllBytes(frame.file());
         bytes[(int) frame.payloadOffset()] ^= 1;
         Files.write(frame.file(), bytes);
-        try (LinkSource source = source("a", "b");
+        try (LinkAgent source = source("a", "b");
                 Sink sink = sink(1, copy("a", "a2"), copy("b", "b2"))) {
             Turns.until(
                     () -> logged("a: frame 21 does not verify") > 0 && areCopied("b"), source, Turns.of(sink::doWork));
@@ -141,8 +144,8 @@ class SinkWorkersTest extends LinkSites {
         assumeFalse(Files.getFileStore(other).equals(Files.getFileStore(folder)), "skipped: needs two file systems");
         final String slowCopy = other.resolve("a").toString();
         write("b", List.of("first"));
-        try (LinkSource source = source("a", "b")) {
-            try (LinkSink sink = sink(copy("b", "b2"))) {
+        try (LinkAgent source = source("a", "b")) {
+            try (LinkAgent sink = sink(copy("b", "b2"))) {
                 Turns.until(() -> areCopied("b"), source, sink);
             }
             try (Sink sink = sink(Environment.NEVER, copy("a", slowCopy), copy("b", "b2"))) {
@@ -153,7 +156,7 @@ class SinkWorkersTest extends LinkSites {
                 Turns.until(() -> logged(slowCopy + ": the disk does not respond") > 0, source, turn);
                 write("b", texts("b", 100));
                 Turns.until(() -> areCopied("b"), source, turn);
-                assertEquals(0, source.control().peer("sink").durable());
+                assertEquals(0, Halves.control(source).peer("sink").durable());
 
                 diskAnswers.complete(null);
                 Turns.until(() -> areCopied("a"), source, turn);

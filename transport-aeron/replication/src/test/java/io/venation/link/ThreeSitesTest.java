@@ -16,10 +16,9 @@ import io.venation.journal.Retention;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Role;
+import io.venation.link.internal.aeron.LinkAgent;
+import io.venation.link.internal.aeron.SitePlan;
 import io.venation.link.internal.site.Promotion;
-import io.venation.link.internal.wire.Dialect;
-import io.venation.link.internal.wire.LinkProtocol;
-import io.venation.session.Protocol;
 import io.venation.session.SessionEndpoint;
 import io.venation.transfer.Turns;
 import java.io.IOException;
@@ -30,7 +29,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -41,7 +39,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests identities, ranges and promotions with sites that the test drives on its own thread. */
@@ -65,27 +62,18 @@ final class ThreeSitesTest extends LinkSites {
     }
 
     private void startAs(final String site, final String name, final String... peers) throws IOException {
-        final SequencedMap<String, LinkSink.Source> sources = new LinkedHashMap<>();
+        final SitePlan plan = new SitePlan();
         for (final String peer : peers) {
-            sources.put(peer, () -> SessionEndpoint.to("127.0.0.1", portOf(peer), 0));
+            plan.peers.put(peer, () -> SessionEndpoint.to("127.0.0.1", portOf(peer), 0));
         }
-        sites.put(
-                site,
-                new LinkSite(
-                        context(),
-                        new LinkSite.Network(
-                                name,
-                                SessionEndpoint.at("127.0.0.1", portOf(site)),
-                                sources,
-                                1_440,
-                                _ -> null,
-                                sinkLog::add),
-                        new LinkSite.Options(
-                                () -> hasStream ? List.of(journal(site)) : List.of(),
-                                creates,
-                                false,
-                                restarts,
-                                Retention.ALL)));
+        plan.name = name;
+        plan.endpoint = SessionEndpoint.at("127.0.0.1", portOf(site));
+        plan.mtu = 1_440;
+        plan.log = sinkLog::add;
+        plan.directories = () -> hasStream ? List.of(journal(site)) : List.of();
+        plan.creates = creates;
+        plan.restarts = restarts;
+        sites.put(site, new LinkAgent(context(), plan, _ -> null));
     }
 
     private void stop(final String site) {
@@ -238,10 +226,10 @@ final class ThreeSitesTest extends LinkSites {
     void shouldNameAPeerUntilItIsConnectedEvenWithoutStreams() throws Exception {
         hasStream = false;
         start("b", "a");
-        final LinkSite site = (LinkSite) sites.get("b");
-        until(() -> site.unconnectedPeers().containsKey("a"));
+        final LinkAgent site = (LinkAgent) sites.get("b");
+        until(() -> site.site().unconnectedPeers().containsKey("a"));
         start("a");
-        until(() -> site.unconnectedPeers().isEmpty());
+        until(() -> site.site().unconnectedPeers().isEmpty());
     }
 
     @Test
@@ -434,24 +422,5 @@ final class ThreeSitesTest extends LinkSites {
         assertEquals(
                 List.of("a has other frames than this site, before frame 4. They are given up"),
                 promote("b", true).warnings());
-    }
-
-    @ParameterizedTest
-    @CsvSource({"2, runs an earlier release", "3, is still the original"})
-    @Tag("slow")
-    void shouldNameAnOriginalOfAnEarlierRelease(final int version, final String reason) throws Exception {
-        write("a/s", texts("x", 3));
-        sourceProtocol = new Protocol(
-                LinkProtocol.PROTOCOL.schemaId(), 1, version, Protocol.Frames.TO_CLIENT, "sink", "source", "");
-        sites.put("a", source("a/s"));
-        ports.put("a", port);
-        start("b", "a");
-        until(() -> replicated(1) == 3);
-        final String refusal = assertThrows(IllegalStateException.class, () -> promote("b", false))
-                .getMessage();
-
-        assertTrue(refusal.contains(reason), refusal);
-        assertTrue(at("b", control -> Dialect.lacks(control.peers().getFirst()))
-                .contains("count for frames that it never had"));
     }
 }

@@ -7,6 +7,7 @@ import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.FragmentHandler;
+import io.venation.Halves;
 import io.venation.aeron.ChannelProfile;
 import io.venation.codec.link.FollowRequestEncoder;
 import io.venation.codec.peer.FramesRequestEncoder;
@@ -21,8 +22,6 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
 import io.venation.link.Acknowledgement;
-import io.venation.link.LinkSink;
-import io.venation.link.LinkSource;
 import io.venation.link.LinkWriter;
 import io.venation.peer.PeerStore;
 import io.venation.peer.ServeAgent;
@@ -234,16 +233,16 @@ final class HostilePeer implements FuzzTest.Target {
                                 damaged -> {},
                                 summary -> failed(summary.failure())));
             case LINK_SOURCE ->
-                new LinkSource(
+                Halves.source(
                         context(),
                         endpoint,
-                        new LinkSource.Options(
+                        new Halves.Served(
                                 folder.resolve("journal"), Retention.ALL, 0, publication -> null, this::failed));
             case LINK_SINK ->
-                new LinkSink(
+                Halves.sink(
                         context(),
                         () -> endpoint,
-                        new LinkSink.Options(work.resolve("own"), "sink", true, true, Retention.ALL, this::failed));
+                        new Halves.Copied(work.resolve("own"), "sink", true, true, Retention.ALL, this::failed));
             case READ_STORE -> throw new IllegalArgumentException("a store is read by calls");
         };
     }

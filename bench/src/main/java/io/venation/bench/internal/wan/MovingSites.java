@@ -4,9 +4,10 @@ import io.venation.bench.internal.measure.Check;
 import io.venation.bench.internal.wan.EmulatedLine.Command;
 import io.venation.bench.internal.wan.EmulatedLine.Site;
 import io.venation.cli.Interruption;
+import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.SiteState;
-import io.venation.link.LinkSite;
+import io.venation.link.internal.site.Promotion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.agrona.concurrent.SystemEpochClock;
 
 /** Runs {@code link run} at both ends of a line, and moves the original from one to the other. The processes end with the line. One thread at a time. */
 final class MovingSites {
@@ -101,7 +103,9 @@ final class MovingSites {
             processes.get(other(copy)).process().destroyForcibly().waitFor();
             await(copy, SiteState::invitesWriters);
         } else {
-            LinkSite.promote(journal(copy), false, TIMEOUT);
+            try (Promotion promotion = new Promotion(journal(copy), false, Kernels.select(), SystemEpochClock.INSTANCE)) {
+                promotion.await(TIMEOUT);
+            }
         }
     }
 

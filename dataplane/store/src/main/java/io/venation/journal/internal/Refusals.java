@@ -40,7 +40,7 @@ public final class Refusals {
         return new StoreException(
                 directory,
                 "is a copy of a stream from another site, where `venation link write` must run. To move the stream here: venation link promote "
-                        + directory + ". If that site is lost, add --force, or write with --take-over");
+                        + directory + ". If that site is lost, add --force");
     }
 
     /** Returns the error for durable frames that the disk has lost. */

@@ -3,7 +3,7 @@ package io.venation.kafka.internal;
 import io.venation.journal.Retention;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
-import io.venation.link.LinkSite;
+import io.venation.link.internal.site.StreamDirectories;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Set;
@@ -27,7 +27,7 @@ public record KafkaOptions(
         InetSocketAddress advertised,
         SSLContext tls,
         Users users,
-        LinkSite.Directories directories,
+        StreamDirectories directories,
         Layout layout,
         Writing writing,
         Consumer<String> log) {

@@ -3,9 +3,9 @@ package io.venation.kafka.internal;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.StreamContent;
 import io.venation.journal.internal.StreamSettings;
-import io.venation.link.LinkSource;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.JournalSearch;
+import io.venation.link.internal.wire.LinkProtocol;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ final class Topics implements AutoCloseable {
 
         Slot(final Path directory) {
             this.directory = directory;
-            final Matcher name = PARTITION.matcher(LinkSource.streamName(directory));
+            final Matcher name = PARTITION.matcher(LinkProtocol.streamName(directory));
             suggested = name.matches() && Integer.parseInt(name.group(2)) < PARTITION_LIMIT
                     ? new TopicPartition(name.group(1), Integer.parseInt(name.group(2)))
                     : null;
@@ -118,8 +118,8 @@ final class Topics implements AutoCloseable {
         try {
             final Set<String> names = new HashSet<>();
             for (final Path directory : options.directories().list()) {
-                names.add(LinkSource.streamName(directory));
-                slots.computeIfAbsent(LinkSource.streamName(directory), _ -> new Slot(directory));
+                names.add(LinkProtocol.streamName(directory));
+                slots.computeIfAbsent(LinkProtocol.streamName(directory), _ -> new Slot(directory));
             }
             final SortedMap<String, Integer> found = new TreeMap<>();
             slots.forEach((name, slot) -> {
@@ -229,7 +229,7 @@ final class Topics implements AutoCloseable {
 
     /** Closes a stream that is about to be deleted. */
     void release(final Path directory) {
-        Optional.ofNullable(slots.get(LinkSource.streamName(directory))).ifPresent(Slot::close);
+        Optional.ofNullable(slots.get(LinkProtocol.streamName(directory))).ifPresent(Slot::close);
     }
 
     /** Maintains the open streams. Returns whether this site is no longer the original of one. One thread. */

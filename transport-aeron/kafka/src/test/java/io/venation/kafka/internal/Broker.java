@@ -9,7 +9,7 @@ import io.venation.journal.Retention;
 import io.venation.link.Acknowledgement;
 import io.venation.link.LinkMessageReader;
 import io.venation.link.LinkMessageWriter;
-import io.venation.link.LinkSite;
+import io.venation.link.internal.site.StreamDirectories;
 import io.venation.link.internal.write.Originals;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -47,7 +47,7 @@ final class Broker implements AutoCloseable {
     final List<String> log = new CopyOnWriteArrayList<>();
     KafkaOptions.Writing writing = DURABLE;
     int connectionLimit = KafkaEndpoint.CONNECTION_LIMIT;
-    LinkSite.Directories directories;
+    StreamDirectories directories;
     KafkaOptions.Layout layout = new KafkaOptions.Layout(null, false, false, 1, 1, Retention.ALL);
     SSLContext tls;
     KafkaOptions.Users users;

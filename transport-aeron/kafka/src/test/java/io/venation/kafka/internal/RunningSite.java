@@ -2,13 +2,11 @@ package io.venation.kafka.internal;
 
 import io.venation.MemoryFolder;
 import io.venation.SmallProfile;
-import io.venation.aeron.FreePort;
 import io.venation.aeron.LatticePlane;
 import io.venation.journal.Retention;
-import io.venation.link.LinkEnd;
-import io.venation.link.LinkSite;
 import io.venation.link.internal.JournalSearch;
-import io.venation.security.KeyDirectory;
+import io.venation.link.internal.site.StreamDirectories;
+import io.venation.log.Site;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,13 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Gives each test a site that runs all streams in a folder, with an endpoint and an admin client. */
 @SmallProfile
-abstract class RunningSite implements LinkSite.Directories {
+abstract class RunningSite implements StreamDirectories {
     @TempDir(factory = MemoryFolder.class)
     Path folder;
 
     Path parent;
     private LatticePlane plane;
-    private LinkEnd site;
+    private Site site;
     Broker broker;
     Admin admin;
 
@@ -50,12 +48,9 @@ abstract class RunningSite implements LinkSite.Directories {
     void start() throws IOException {
         parent = Files.createDirectory(folder.resolve("streams"));
         plane = LatticePlane.launch();
-        site = LinkEnd.site(
-                plane,
-                new KeyDirectory(folder.resolve("keys")),
-                FreePort.findAddress(),
-                List.of(),
-                new LinkSite.Options(this, true, false, false, Retention.ALL));
+        final Site.Builder builder = Site.builder(parent).plane(plane).withoutKeys("site").create(true);
+        builder.plan().directories = this;
+        site = builder.start();
         broker = new Broker(parent);
         broker.directories = this;
         broker.layout = new KafkaOptions.Layout(parent, true, true, 1, 1, Retention.ALL);

@@ -12,11 +12,10 @@ import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
 import io.venation.link.Acknowledgement;
-import io.venation.link.LinkEnd;
-import io.venation.link.LinkSite;
 import io.venation.link.MessageProof;
 import io.venation.link.StreamStatus;
 import io.venation.link.internal.site.Promotion;
+import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.security.KeyDirectory;
 import io.venation.store.StoreException;
 import java.io.IOException;
@@ -59,22 +58,20 @@ final class SitesTest {
         final KeyDirectory keys = new KeyDirectory(folder.resolve(name).resolve("keys"));
         final Broker broker = new Broker(folder.resolve(name));
         LatticePlane plane;
-        LinkEnd link;
+        io.venation.log.Site link;
         boolean rewinds = true;
 
         void connect() throws IOException {
-            final LinkSite.Options options =
-                    rewinds ? LinkSite.Options.of(broker.directory).rewinding() : LinkSite.Options.of(broker.directory);
             plane = LatticePlane.launch();
-            link = LinkEnd.site(
-                    plane,
-                    keys,
-                    address,
-                    sites.stream()
-                            .filter(other -> !other.equals(this))
-                            .map(other -> other.name)
-                            .toList(),
-                    equals(sites.getFirst()) ? options.creating() : options);
+            final io.venation.log.Site.Builder builder = io.venation.log.Site.builder(folder.resolve("home-" + name))
+                    .plane(plane)
+                    .keys(keys)
+                    .listen(address)
+                    .stream(broker.directory)
+                    .rewind(rewinds)
+                    .create(equals(sites.getFirst()));
+            sites.stream().filter(other -> !other.equals(this)).forEach(other -> builder.peer(other.name));
+            link = builder.start();
         }
 
         void disconnect() {
@@ -166,7 +163,7 @@ final class SitesTest {
             join.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("range"));
             atA.call(join, 3);
 
-            LinkSite.promote(b.broker.directory, false, Broker.TIMEOUT);
+            b.link.promote(LinkProtocol.streamName(b.broker.directory));
             assertTrue(atA.isEnded());
             try (Wire returned = a.broker.connect()) {
                 assertEquals(
@@ -333,7 +330,7 @@ final class SitesTest {
             assertEquals(Errors.NONE, wire.commit(Wire.commitRequest("billing", 3, 0)));
             assertEquals(1L, wire.committed("billing"));
         }
-        LinkSite.promote(a.broker.directory, false, Broker.TIMEOUT);
+        a.link.promote(LinkProtocol.streamName(a.broker.directory));
         assertEquals(4L, a.produce(Wire.batch(7, 0, 1, "lost", "lost")));
     }
 

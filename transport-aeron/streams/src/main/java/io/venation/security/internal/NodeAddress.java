@@ -63,7 +63,8 @@ public record NodeAddress(String host, int port, String node) {
         return new NodeAddress(listed.host, colon < 0 ? listed.port : parse(text, "").port, node.name());
     }
 
-    private static NodeAddress parse(final String text, final String alternative) {
+    /** Parses {@code HOST:PORT}. An error ends with the alternative. */
+    public static NodeAddress parse(final String text, final String alternative) {
         final InetSocketAddress address = HostAddresses.find(text);
         if (address == null || address.getPort() == 0) {
             throw new IllegalArgumentException(text + ": must be HOST:PORT with a port from 1 to 65535" + alternative);

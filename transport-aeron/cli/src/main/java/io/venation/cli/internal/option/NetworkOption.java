@@ -2,7 +2,6 @@ package io.venation.cli.internal.option;
 
 import io.venation.aeron.ChannelKeys;
 import io.venation.aeron.EmbeddedDriver;
-import io.venation.aeron.LineOptions;
 import io.venation.cli.Console;
 import io.venation.security.CipherWarmUp;
 import io.venation.security.EarlySocket;
@@ -69,7 +68,7 @@ public final class NetworkOption {
         }
     }
 
-    private TcpFallback tcp() {
+    public TcpFallback tcp() {
         return tcp == null ? TcpFallback.ofProperties() : tcp;
     }
 

@@ -5,7 +5,6 @@ import io.aeron.Counter;
 import io.venation.aeron.SubscriptionCounters;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.PeerStatus;
-import io.venation.link.LinkSource;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.source.SourceStream;
 import java.io.IOException;
@@ -19,7 +18,7 @@ import org.agrona.concurrent.SystemEpochClock;
 
 /**
  * Shows the status of each sink as Aeron counters, with type ids from {@link #TYPE_ID}. Frames and bytes are sums over the streams of
- * the sink, and the other values are maxima. One thread: that of the {@link LinkSource}.
+ * the sink, and the other values are maxima. One thread: that of the source.
  */
 final class SinkCounters implements AutoCloseable {
     /** Type id of the first counter; the others follow. */

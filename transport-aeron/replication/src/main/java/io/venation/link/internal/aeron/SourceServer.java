@@ -4,7 +4,6 @@ import io.aeron.Publication;
 import io.venation.aeron.LineStatus;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalWatch;
-import io.venation.link.LinkSource;
 import io.venation.link.internal.source.Source;
 import io.venation.link.internal.source.SourceStream;
 import io.venation.link.internal.wire.LinkProtocol;
@@ -38,7 +37,7 @@ public final class SourceServer implements AutoCloseable {
 
     private long countedNs;
 
-    /** Starts to listen. See {@link LinkSource.Options} for the MTU and the lines. */
+    /** Starts to listen. An MTU of 0 depends on the sink's host. The lines are null if the driver has measured nothing. */
     public SourceServer(
             final SessionContext context,
             final Protocol protocol,

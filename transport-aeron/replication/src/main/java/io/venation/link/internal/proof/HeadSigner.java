@@ -9,8 +9,6 @@ import io.venation.journal.JournalReader;
 import io.venation.journal.JournalRepair;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.Gauge;
-import io.venation.link.LinkSink;
-import io.venation.link.LinkSource;
 import io.venation.merkle.CompactRange;
 import io.venation.merkle.MerkleHasher;
 import io.venation.merkle.TreeHead;
@@ -41,7 +39,7 @@ import org.agrona.concurrent.NanoClock;
  * Signs which frames this journal has on disk: at the end of each segment, and every second while frames arrive. It
  * compares the receipts with the head of the chain first, so it signs no damaged ones. It also stores what other nodes have signed.
  *
- * <p>One thread: that of the {@link LinkSource} or {@link LinkSink}. A worker computes and writes the signatures, because the frames
+ * <p>One thread: that of the source or the sink. A worker computes and writes the signatures, because the frames
  * would otherwise wait for up to 10 ms in each second.
  */
 public final class HeadSigner implements AutoCloseable {

@@ -2,6 +2,7 @@ package io.venation.link.internal.sim;
 
 import io.venation.internal.PrivateFiles;
 import io.venation.link.internal.site.Site;
+import io.venation.link.internal.site.StreamDirectories;
 import io.venation.link.internal.source.SourceStream;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
@@ -37,6 +38,7 @@ final class ServiceProgram extends Program {
                 new Site.Options(
                         host.name,
                         new AllIn(),
+                        true,
                         host.creates,
                         rewinds,
                         restarts,
@@ -51,7 +53,7 @@ final class ServiceProgram extends Program {
         world.network.listen(this, site.source()::accept);
     }
 
-    private final class AllIn implements Site.Directories {
+    private final class AllIn implements StreamDirectories {
         @Override
         public List<Path> list() {
             final Path second = mount.path(SecondStream.DIRECTORY);

@@ -12,7 +12,6 @@ import io.venation.journal.JournalRepair;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
-import io.venation.link.LinkSink;
 import io.venation.link.internal.wire.FollowReply;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.Provenance;
@@ -28,7 +27,7 @@ import java.util.stream.Stream;
  * Decides whether a sink may follow the epoch of its source. If the source has another history, it finds the first frame that differs
  * by a binary search over the chain heads, and rewinds the journal if that is allowed.
  *
- * <p>One thread: that of the {@link LinkSink}.
+ * <p>One thread: that of the sink.
  */
 final class Failback {
     private static final long NONE = -1;

@@ -2,23 +2,19 @@ package io.venation.link.internal.sink;
 
 import io.venation.internal.Closing;
 import io.venation.journal.FrameJournal;
-import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
-import io.venation.link.LinkSink;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.scrub.Scrub;
 import io.venation.link.internal.wire.Channel;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.ReportExchange;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.agrona.concurrent.AgentTerminationException;
 
@@ -34,7 +30,6 @@ public final class Sink implements AutoCloseable {
     private final Environment env;
     private final Channel.Dialer dialer;
     private final boolean isSole;
-    private int copyCount;
 
     /** Null if the streams are fixed. */
     private final ReportExchange.Reporter site;
@@ -50,12 +45,9 @@ public final class Sink implements AutoCloseable {
     /** Null between two connections. */
     private SinkSession link;
 
-    private Consumer<Exception> onStop = _ -> {};
-
     /** The name of the source in its last report, or null. */
     private String peer;
 
-    private long connectedMs;
     private long checkedNs;
     private long retainedNs;
     private int checkIndex;
@@ -108,7 +100,6 @@ public final class Sink implements AutoCloseable {
     /** Starts to copy a stream. Unless it is alone, its events begin with its name. */
     public SinkStream add(final SinkStream.Options copy, final boolean isAlone) throws IOException {
         final SinkStream stream = new SinkStream(env, copy, disks, isAlone);
-        copyCount++;
         stream.open();
         streams.add(stream);
         if (link != null) {
@@ -164,6 +155,10 @@ public final class Sink implements AutoCloseable {
                 throw new IllegalArgumentException(
                         directory + ": has no stream. With several directories, name the stream of each");
             }
+            if (copy.stream().getBytes(StandardCharsets.UTF_8).length > LinkProtocol.TEXT_LIMIT) {
+                throw new IllegalArgumentException(
+                        "the name of a stream must have at most " + LinkProtocol.TEXT_LIMIT + " bytes");
+            }
             if (!directories.add(directory.toAbsolutePath().normalize())) {
                 throw new IllegalArgumentException(directory + ": is given twice. Give each stream its own directory");
             }
@@ -173,7 +168,7 @@ public final class Sink implements AutoCloseable {
         return copies;
     }
 
-    /** Runs one turn, as {@link LinkSink#doWork()} does. */
+    /** Runs one turn. */
     public int doWork() {
         final long nowNs = env.clock().nanoTime();
         if (nowNs - checkedNs >= CHECK_NS) {
@@ -233,18 +228,11 @@ public final class Sink implements AutoCloseable {
                 scrub.remove(stream.directory);
                 streams.remove(i).close();
                 stream.report(failure.getMessage() + ". This stream has stopped");
-                onStop.accept(failure);
             }
         }
     }
 
-    /** Sets the handler for a stream that stops while others continue. */
-    public void onStop(final Consumer<Exception> handler) {
-        onStop = handler;
-    }
-
     private int connect() {
-        connectedMs = env.epochClock().time();
         try {
             link = new SinkSession(env, dialer, streams, isSole, retry, site, log);
         } catch (final IOException e) {
@@ -258,40 +246,6 @@ public final class Sink implements AutoCloseable {
             link.channel().close();
             link = null;
         }
-    }
-
-    /** Returns a condition for each turn: all streams are connected, and have on disk the frames of a new report of the source. */
-    public BooleanSupplier catchUp() {
-        // With several streams, a sign of life precedes the reports of its beat.
-        final long delayMs = isSole ? 0 : TimeUnit.NANOSECONDS.toMillis(LinkProtocol.BEAT_NS);
-        return new BooleanSupplier() {
-            private long reportMs = Long.MAX_VALUE;
-
-            @Override
-            public boolean getAsBoolean() {
-                reportMs = allStreams((_, _) -> true)
-                        ? Math.min(reportMs, env.epochClock().time() + delayMs)
-                        : Long.MAX_VALUE;
-                return allStreams((own, peer) -> peer.heardMs() > reportMs && own.durable() >= peer.durable());
-            }
-        };
-    }
-
-    /** Returns whether each stream is connected, and meets a condition on its journal and the status of its source. */
-    private boolean allStreams(final BiPredicate<JournalControl, PeerStatus> condition) {
-        return streams.size() == copyCount
-                && streams.stream()
-                        .map(SinkStream::journal)
-                        .allMatch(journal -> journal != null
-                                && journal.control().peers().stream()
-                                        .anyMatch(peer -> isSource(peer)
-                                                && peer.isStreaming()
-                                                && condition.test(journal.control(), peer)));
-    }
-
-    /** The journal can also list the sinks of this site, and the state that a killed process has left. */
-    private boolean isSource(final PeerStatus peer) {
-        return link != null && peer.name().equals(link.channel().node()) && peer.heardMs() >= connectedMs;
     }
 
     /** Returns the journal of the first stream, or null. */

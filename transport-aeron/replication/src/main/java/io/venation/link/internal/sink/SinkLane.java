@@ -25,7 +25,6 @@ import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Watermark;
-import io.venation.link.LinkSink;
 import io.venation.link.StallCause;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.FileErrors;
@@ -59,7 +58,7 @@ import org.agrona.DirectBuffer;
 /**
  * Receives one stream from a source: verifies the frames, appends them, and reports the durable position.
  *
- * <p>One thread: that of the {@link LinkSink}.
+ * <p>One thread: that of the sink.
  */
 final class SinkLane extends Lane {
     private static final int BACKLOG_FRAMES = 256;

@@ -12,7 +12,6 @@ import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
-import io.venation.link.LinkSink;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.Worker;
@@ -41,9 +40,19 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.agrona.CloseHelper;
 
-/** One journal of a {@link LinkSink}, with the state that outlasts a connection. One thread: that of the sink. */
+/** One journal of a {@link Sink}, with the state that outlasts a connection. One thread: that of the sink. */
 public final class SinkStream implements AutoCloseable {
-    /** Names a stream to copy, as {@code LinkSink.Copy} and its options do. */
+    /**
+     * Names a stream to copy.
+     *
+     * @param stream       its name at the source. A sink with one stream may leave it empty. It then copies the stream that its directory
+     *                     has already, or else the only one that it may read.
+     * @param rewinds      if the source has taken the stream over and lacks frames of this journal, save these frames as the journal
+     *                     {@code tail-N} in the directory, and continue from the last common frame. The sink does this at most once.
+     * @param name         identifies this site at the source.
+     * @param restarts     if the source no longer has the next frames, continue with the first that it has.
+     * @param deduplicates if a frame repeats an earlier one, the source sends only its receipt.
+     */
     public record Options(
             String stream,
             boolean rewinds,

@@ -40,7 +40,7 @@ public final class Promotion implements AutoCloseable {
      */
     public record Result(Epoch epoch, boolean isChanged, String missing, List<String> warnings) {}
 
-    private static final Logger LOGGER = LoggerFactory.getLogger("io.venation.link.LinkSite");
+    private static final Logger LOGGER = LoggerFactory.getLogger("io.venation.log.Site");
 
     /** A service that was started together with the command takes its lock within this time. */
     private static final long START_MS = 5_000;

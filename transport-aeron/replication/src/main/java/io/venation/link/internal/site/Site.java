@@ -40,30 +40,6 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     private static final int FAULT_LIMIT = 10;
     private static final long LISTING_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Lists the directories of the streams. The site calls it every second. */
-    @FunctionalInterface
-    public interface Directories {
-        List<Path> list() throws IOException;
-
-        /** Returns whether the site must not start if it cannot use a directory. */
-        default boolean isRequired(final Path directory) {
-            return true;
-        }
-
-        /** Adds a stream that the owner has, if this site can get more streams. */
-        default void add(final String name) throws IOException {}
-
-        /** Returns whether each stream that the site creates gets settings, and so takes records with keys and headers. */
-        default boolean hasTopics() {
-            return false;
-        }
-
-        /** Returns the parent of all streams if they move together, and otherwise null. */
-        default Path together() {
-            return null;
-        }
-    }
-
     /** A site to which this one connects. The name is for the user. */
     public record Peer(String name, Channel.Dialer dialer) {}
 
@@ -71,12 +47,14 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
      * Contains the settings of a site.
      *
      * @param name          identifies it to peers without keys.
+     * @param listens       false if its peers cannot connect to it.
      * @param segmentFrames of the streams that it creates.
      * @param arbitration   null without automatic failover.
      */
     public record Options(
             String name,
-            Directories directories,
+            StreamDirectories directories,
+            boolean listens,
             boolean creates,
             boolean rewinds,
             boolean restarts,
@@ -231,19 +209,23 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
         return work;
     }
 
+    private void listAgain(final long nowNs) {
+        try {
+            list(nowNs);
+            listingProblem = "";
+        } catch (final IOException | IllegalArgumentException e) {
+            if (!listingProblem.equals(e.getMessage())) {
+                listingProblem = String.valueOf(e.getMessage());
+                options.log().accept("the streams stay as they are: " + listingProblem);
+            }
+        }
+    }
+
     private int decide(final long nowNs) {
         if (nowNs - listedNs >= LISTING_NS) {
             mayCreateFirstStream = links.isEmpty() || (ownership != null && ownership.mayBegin());
             unconnectedPeers = findUnconnectedPeers();
-            try {
-                list(nowNs);
-                listingProblem = "";
-            } catch (final IOException | IllegalArgumentException e) {
-                if (!listingProblem.equals(e.getMessage())) {
-                    listingProblem = String.valueOf(e.getMessage());
-                    options.log().accept("the streams stay as they are: " + listingProblem);
-                }
-            }
+            listAgain(nowNs);
         }
         int work = 0;
         if (ownership != null && (undecided == ordered.size() || nowNs - ownedNs >= OWNERSHIP_NS)) {
@@ -266,7 +248,10 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
         return version == before ? work : work + 1;
     }
 
-    /** Any thread. */
+    /**
+     * Returns whether a first stream can begin at this site: it has no peers, or its streams move together and no other site leads them. The
+     * answer can be a second old. Any thread.
+     */
     public boolean mayCreateFirstStream() {
         return mayCreateFirstStream;
     }
@@ -281,7 +266,7 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
         return Collections.unmodifiableMap(failures);
     }
 
-    /** Any thread. */
+    /** Returns the peers to which this site cannot connect, each with the last error. The answer can be a second old. Any thread. */
     public Map<String, String> unconnectedPeers() {
         return unconnectedPeers;
     }
@@ -327,6 +312,7 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
 
     /** Returns a condition: each copy has the frames that its source has last reported, and each original has a site with all frames. */
     public BooleanSupplier catchUp() {
+        listAgain(env.clock().nanoTime());
         final List<BooleanSupplier> conditions =
                 streams.values().stream().map(SiteStream::catchUp).toList();
         return () -> conditions.stream().allMatch(BooleanSupplier::getAsBoolean);

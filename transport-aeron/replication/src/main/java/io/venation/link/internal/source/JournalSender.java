@@ -7,7 +7,6 @@ import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalGap;
 import io.venation.journal.JournalReader;
-import io.venation.link.LinkSource;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.RepairExchange;
 import io.venation.receipt.ReceiptLayout;
@@ -20,7 +19,7 @@ import org.agrona.CloseHelper;
  * Sends the frames of one lane, a batch in each turn. It sends only frames that are durable here: after a loss of power, the sink
  * would otherwise have frames that this journal has lost.
  *
- * <p>One thread: that of the {@link LinkSource}.
+ * <p>One thread: that of the source.
  */
 final class JournalSender implements AutoCloseable {
     private final SourceLane lane;

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.agrona.CloseHelper;
@@ -240,14 +239,6 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
             }
             stream.report(loss.getMessage() + ". The other streams continue");
         }
-    }
-
-    /** Returns a condition: each stream has a connected sink, and these sinks have on disk the frames that are written now. */
-    public BooleanSupplier catchUp() {
-        final LongSupplier backlog = backlog(false);
-        return () -> backlog.getAsLong() == 0
-                && streams.stream()
-                        .allMatch(stream -> stream.control.peers().stream().anyMatch(stream::streamsTo));
     }
 
     /** Returns a function that counts how many of the frames written so far are missing at the connected sinks, or at all sinks. */

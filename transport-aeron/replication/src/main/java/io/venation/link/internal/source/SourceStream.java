@@ -16,7 +16,6 @@ import io.venation.journal.UnprovenReceipts;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
-import io.venation.link.LinkSource;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.Turns;
@@ -43,7 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.collections.ArrayUtil;
 
-/** One journal of a {@link LinkSource}, with the state that its sinks share. One thread: that of the source. */
+/** One journal of a {@link Source}, with the state that its sinks share. One thread: that of the source. */
 public final class SourceStream implements AutoCloseable {
     private static final long REPEAT_NS = TimeUnit.MINUTES.toNanos(1);
 

@@ -7,7 +7,7 @@ import io.venation.kafka.internal.KafkaOptions;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
 import io.venation.link.Failover;
-import io.venation.link.LinkSite;
+import io.venation.link.internal.aeron.SitePlan;
 import io.venation.link.internal.write.Originals;
 import io.venation.security.internal.PemFiles;
 import java.io.IOException;
@@ -98,7 +98,7 @@ final class KafkaOption {
     /** Checks the options, and reads their files. Returns null without {@code --kafka}. The failover can be null. */
     KafkaOptions options(
             final SiteDirectories directories,
-            final LinkSite.Options site,
+            final SitePlan site,
             final int peerCount,
             final Failover failover,
             final Consumer<String> log)
@@ -123,7 +123,7 @@ final class KafkaOption {
                 !(acknowledgement instanceof Acknowledgement.Written),
                 "--acknowledge=written: must be durable, in-sync or replicated=K with " + NAME);
         final HostPort named = advertised == null && host.isAnyLocalAddress()
-                ? new HostPort(LinkSinkCommand.hostName(), address.port(), null)
+                ? new HostPort(SitePlan.hostName(), address.port(), null)
                 : Objects.requireNonNullElse(advertised, address);
         final Acknowledgement level = Objects.requireNonNullElse(
                 acknowledgement, peerCount > 0 ? Acknowledgement.IN_SYNC : new Acknowledgement.Durable());
@@ -138,10 +138,10 @@ final class KafkaOption {
                 new KafkaOptions.Layout(
                         directories.parent(),
                         peerCount == 0 || failover != null || directories.together() != null,
-                        directories.parent() != null && site.creates(),
+                        directories.parent() != null && site.creates,
                         1 + peerCount,
                         safeCount(level, failover),
-                        site.retention()),
+                        site.retention),
                 new KafkaOptions.Writing(level, compression, converts),
                 log);
     }

@@ -7,10 +7,10 @@ import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.frame.PrintableText;
-import io.venation.link.LinkSource;
 import io.venation.link.internal.site.Deletion;
 import io.venation.link.internal.site.Order;
 import io.venation.link.internal.site.OrderWait;
+import io.venation.link.internal.wire.LinkProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -39,7 +39,7 @@ public final class LinkDeleteCommand extends StorageCommand {
     protected int run() throws IOException {
         final Deletion deletion = new Deletion(directory, SystemNanoClock.INSTANCE);
         final boolean reachesAllSites = deletion.needsOrder();
-        final String name = LinkSource.streamName(directory);
+        final String name = LinkProtocol.streamName(directory);
         final String question = "Delete all messages of " + PrintableText.of(name)
                 + (reachesAllSites ? " at all sites" : " at this site") + "? [y/N] ";
         if (!yes && !Terminal.confirms(console(), question)) {

@@ -5,10 +5,10 @@ import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.journal.JournalControl;
-import io.venation.link.LinkSource;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.site.Retirement;
 import io.venation.link.internal.site.StreamList;
+import io.venation.link.internal.wire.LinkProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ public final class LinkForgetCommand extends StorageCommand {
         final List<String> streams = new ArrayList<>();
         for (final Path journal : journals) {
             if (Retirement.forget(journal, site)) {
-                streams.add(LinkSource.streamName(journal));
+                streams.add(LinkProtocol.streamName(journal));
             }
         }
         final Path list = directory.resolve(StreamList.NAME);

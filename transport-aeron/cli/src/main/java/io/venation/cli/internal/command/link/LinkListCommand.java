@@ -7,13 +7,13 @@ import io.venation.cli.internal.text.LinkStatusText;
 import io.venation.frame.PrintableText;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
-import io.venation.link.LinkSource;
 import io.venation.link.SiteStatus;
 import io.venation.link.StreamStatus;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.site.SiteLocks;
 import io.venation.link.internal.site.StreamList;
+import io.venation.link.internal.wire.LinkProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -120,7 +120,7 @@ public final class LinkListCommand extends StorageCommand {
     }
 
     private static Row read(final Path directory) {
-        final String name = LinkSource.streamName(directory);
+        final String name = LinkProtocol.streamName(directory);
         try {
             final boolean isRunning = SiteLocks.isHeld(directory, SiteLocks.RUN);
             if (!JournalDirectory.hasJournal(directory)) {

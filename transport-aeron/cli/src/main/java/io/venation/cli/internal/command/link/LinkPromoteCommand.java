@@ -6,10 +6,10 @@ import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.Signals;
 import io.venation.journal.internal.Epoch;
-import io.venation.link.LinkSource;
 import io.venation.link.StreamStatus;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.site.Promotion;
+import io.venation.link.internal.wire.LinkProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -122,7 +122,7 @@ public final class LinkPromoteCommand extends StorageCommand {
                 throw e;
             }
             CloseHelper.quietClose(promotions.remove(journal));
-            console().error(LinkSource.streamName(journal) + ": the stream was deleted meanwhile");
+            console().error(LinkProtocol.streamName(journal) + ": the stream was deleted meanwhile");
             return null;
         }
     }
@@ -137,7 +137,7 @@ public final class LinkPromoteCommand extends StorageCommand {
     }
 
     private void print(final Path journal, final Promotion.Result result) {
-        final String name = LinkSource.streamName(journal);
+        final String name = LinkProtocol.streamName(journal);
         final String prefix = journal.equals(directory) ? "" : name + ": ";
         final boolean wasForced = result.isChanged() && result.epoch().cause() == Epoch.Cause.TAKE_OVER;
         if (wasForced) {

@@ -1,29 +1,17 @@
 package io.venation.cli.internal.command.link;
 
-import io.aeron.exceptions.AeronException;
 import io.venation.aeron.CounterMetrics;
-import io.venation.aeron.EmbeddedDriver;
-import io.venation.cli.CommandFailure;
-import io.venation.cli.internal.http.PageOption;
+import io.venation.aeron.LineOptions;
 import io.venation.cli.internal.http.PageServer;
-import io.venation.cli.internal.option.ConfigFile;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.LineOption;
-import io.venation.cli.internal.option.MtuOption;
 import io.venation.cli.internal.option.NetworkOption;
-import io.venation.cli.internal.option.StorageCommand;
-import io.venation.cli.internal.process.ServeRunner;
-import io.venation.cli.internal.process.Signals;
 import io.venation.kafka.internal.KafkaEndpoint;
 import io.venation.kafka.internal.KafkaOptions;
 import io.venation.link.Failover;
-import io.venation.link.LinkSink;
-import io.venation.link.LinkSite;
-import io.venation.link.LinkSource;
-import io.venation.security.KeyDirectory;
-import io.venation.session.NodeConnections;
-import io.venation.session.SessionContext;
-import io.venation.session.SessionEndpoint;
+import io.venation.link.internal.aeron.LinkAgent;
+import io.venation.link.internal.aeron.SitePlan;
+import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.tuning.internal.Units;
 import java.io.IOException;
 import java.net.URI;
@@ -34,7 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SequencedMap;
+import org.agrona.concurrent.Agent;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,7 +40,7 @@ import picocli.CommandLine.Parameters;
             "  venation link run /srv/orders --listen 10.0.0.1:40914 --peer site-b --create",
             "  venation link run --all-in /srv/streams --listen 10.0.0.2:40914 --peer site-a"
         })
-public final class LinkRunCommand extends StorageCommand {
+public final class LinkRunCommand extends SiteCommand {
     @Parameters(
             index = "0..*",
             arity = "0..*",
@@ -140,23 +128,10 @@ public final class LinkRunCommand extends StorageCommand {
     private LineOption line;
 
     @Mixin
-    private KeepOption keep;
-
-    @Mixin
-    @SuppressWarnings("UnusedVariable") // picocli takes its option
-    private ConfigFile config;
-
-    @Mixin
-    private MtuOption mtu;
-
-    @Mixin
-    private NetworkOption network;
-
-    @Mixin
-    private PageOption pageOption;
-
-    @Mixin
     private KafkaOption kafka;
+
+    /** Null without {@code --kafka}. */
+    private KafkaOptions kafkaOptions;
 
     private Failover failover() throws IOException {
         if (arbiter == null) {
@@ -179,18 +154,16 @@ public final class LinkRunCommand extends StorageCommand {
         return login.failover(arbiter, minimum, time);
     }
 
-    private PageServer openPage(final SiteDirectories streams, final CounterMetrics counters) throws IOException {
+    @Override
+    PageServer openPage(final SitePlan plan, final CounterMetrics counters) throws IOException {
         if (parent == null) {
-            return pageOption.openLink(
-                    directories,
-                    directories.stream().map(LinkSource::streamName).toList(),
-                    counters);
+            return super.openPage(plan, counters);
         }
         return pageOption.openLinks(
                 () -> {
                     final Map<String, Path> byName = new LinkedHashMap<>();
-                    streams.list()
-                            .forEach(directory -> byName.putIfAbsent(LinkSource.streamName(directory), directory));
+                    plan.directories.list()
+                            .forEach(directory -> byName.putIfAbsent(LinkProtocol.streamName(directory), directory));
                     return byName;
                 },
                 parent,
@@ -198,7 +171,7 @@ public final class LinkRunCommand extends StorageCommand {
     }
 
     @Override
-    protected int run() throws IOException {
+    void plan(final SitePlan plan) throws IOException {
         if (directories.isEmpty() && parent == null) {
             throw new ParameterException(spec().commandLine(), "give the directory of a stream, or --all-in PARENT");
         }
@@ -206,53 +179,44 @@ public final class LinkRunCommand extends StorageCommand {
             throw new ParameterException(
                     spec().commandLine(), "--together: needs --all-in PARENT, and no other directory");
         }
-        final Failover failover = failover();
-        final SequencedMap<String, LinkSink.Source> sources = new LinkedHashMap<>();
-        KeyDirectory keys = network.keys(listen, "read and change the streams");
+        plan.failover = failover();
+        plan.keys = network.keys(listen, "read and change the streams");
         for (final String peer : peers) {
-            final HostPort address = network.peer(peer);
-            keys = keys == null ? network.keys(address, "read and change the streams") : keys;
-            sources.put(
-                    Objects.requireNonNullElse(address.node(), peer),
-                    () -> SessionEndpoint.to(address.host(), address.port(), mtu.bytes())
-                            .of(address.node()));
+            final HostPort address = addPeer(plan, peer, 0);
+            plan.keys = plan.keys == null ? network.keys(address, "read and change the streams") : plan.keys;
         }
-        final SessionEndpoint endpoint = listen.toListen();
+        plan.endpoint = listen.toListen();
         final SiteDirectories streams =
                 new SiteDirectories(directories, parent, isTogether ? parent : null, kafka.isGiven());
-        final List<Path> first = streams.list();
-        final String ownName = name != null
-                ? name
-                : endpoint.address().getAddress().isAnyLocalAddress()
-                        ? LinkSinkCommand.hostName() + ":" + listen.port()
-                        : listen.text();
-        final LinkSite.Options options = new LinkSite.Options(streams, creates, rewinds, restarts, keep.retention());
-        final KafkaOptions kafkaOptions = kafka.options(streams, options, peers.size(), failover, console()::error);
-        Signals.defer();
-        try (EmbeddedDriver driver = EmbeddedDriver.launch(line.options(), EmbeddedDriver.LOCAL_SILENCE_NS);
-                NodeConnections nodes = network.connections(driver, keys);
-                PageServer page = openPage(streams, new CounterMetrics(driver.aeron()));
-                LinkSite site = new LinkSite(
-                        SessionContext.of(driver.aeron(), kernels(), nodes).counted(),
-                        new LinkSite.Network(
-                                ownName, endpoint, sources, mtu.bytes(), driver::lineStatus, console()::error),
-                        options,
-                        failover);
-                KafkaEndpoint _ = kafka.open(kafkaOptions)) {
-            page.whileEmpty(() -> parent != null && kafka.isGiven() && site.mayCreateFirstStream());
-            page.addDetails(() -> Map.of("unconnected_peers", site.unconnectedPeers()));
-            return ServeRunner.run(
-                    page.watch(site),
-                    driver.newIdleStrategy(),
-                    console(),
-                    "running " + (first.size() == 1 ? first.getFirst() : first.size() + " streams") + " at "
-                            + listen.text() + NetworkOption.trusted("for", keys) + kafka.greeting()
-                            + " until interrupted"
-                            + page.greeting());
-        } catch (final IllegalArgumentException e) {
-            throw new ParameterException(spec().commandLine(), e.getMessage(), e);
-        } catch (final AeronException e) {
-            throw new CommandFailure(e.getMessage(), e);
-        }
+        plan.directories = streams;
+        plan.name = name;
+        plan.creates = creates;
+        plan.rewinds = rewinds;
+        plan.restarts = restarts;
+        kafkaOptions = kafka.options(streams, plan, peers.size(), plan.failover, plan.log);
+    }
+
+    @Override
+    LineOptions lineOptions() {
+        return line.options();
+    }
+
+    @Override
+    Agent watch(final LinkAgent link, final PageServer page) {
+        page.whileEmpty(() -> parent != null && kafka.isGiven() && link.site().mayCreateFirstStream());
+        page.addDetails(() -> Map.of("unconnected_peers", link.site().unconnectedPeers()));
+        return super.watch(link, page);
+    }
+
+    @Override
+    KafkaEndpoint openKafka() throws IOException {
+        return kafka.open(kafkaOptions);
+    }
+
+    @Override
+    String activity(final SitePlan plan) throws IOException {
+        final List<Path> first = plan.directories.list();
+        return "running " + (first.size() == 1 ? first.getFirst() : first.size() + " streams") + " at " + listen.text()
+                + NetworkOption.trusted("for", plan.keys) + kafka.greeting();
     }
 }

@@ -1,29 +1,10 @@
 package io.venation.cli.internal.command.link;
 
-import io.aeron.exceptions.AeronException;
-import io.venation.aeron.CounterMetrics;
-import io.venation.aeron.EmbeddedDriver;
-import io.venation.cli.CommandFailure;
-import io.venation.cli.internal.http.PageOption;
-import io.venation.cli.internal.http.PageServer;
-import io.venation.cli.internal.option.ConfigFile;
 import io.venation.cli.internal.option.HostPort;
-import io.venation.cli.internal.option.MtuOption;
-import io.venation.cli.internal.option.NetworkOption;
 import io.venation.cli.internal.option.ReceivePortOption;
-import io.venation.cli.internal.option.StorageCommand;
-import io.venation.cli.internal.process.ServeRunner;
-import io.venation.cli.internal.process.Signals;
 import io.venation.journal.PeerStatus;
-import io.venation.link.LinkSink;
-import io.venation.link.LinkSource;
-import io.venation.security.KeyDirectory;
-import io.venation.session.NodeConnections;
-import io.venation.session.SessionContext;
-import io.venation.session.SessionEndpoint;
+import io.venation.link.internal.aeron.SitePlan;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +25,7 @@ import picocli.CommandLine.Parameters;
             "  venation link sink 10.0.0.1:40914 /srv/orders --stream orders",
             "  venation link sink 10.0.0.1:40914 /srv/orders /srv/prices"
         })
-public final class LinkSinkCommand extends StorageCommand {
+public final class LinkSinkCommand extends SiteCommand {
     @Parameters(
             index = "0",
             paramLabel = "HOST:PORT",
@@ -101,89 +82,31 @@ public final class LinkSinkCommand extends StorageCommand {
     private boolean deduplicates;
 
     @Mixin
-    private KeepOption keep;
-
-    @Mixin
-    private ConfigFile config;
-
-    @Mixin
-    private MtuOption mtu;
-
-    @Mixin
     private ReceivePortOption receivePort;
 
-    @Mixin
-    private NetworkOption network;
+    private HostPort address;
 
-    @Mixin
-    private PageOption pageOption;
-
-    /** Returns the name of the stream for each directory. It is empty if the source chooses. */
-    private List<String> streamNames() {
-        if (streams.isEmpty()) {
-            return directories.size() == 1
-                    ? List.of("")
-                    : directories.stream().map(LinkSource::streamName).toList();
-        }
-        if (streams.size() != directories.size() || streams.contains("")) {
+    @Override
+    void plan(final SitePlan plan) throws IOException {
+        if (!streams.isEmpty() && (streams.size() != directories.size() || streams.contains(""))) {
             throw new ParameterException(
                     spec().commandLine(), "--stream: give one name for each directory, in the same order");
         }
-        return streams;
-    }
-
-    private List<LinkSink.Copy> copies(final List<String> names) {
-        final List<LinkSink.Copy> copies = new ArrayList<>();
-        for (int i = 0; i < names.size(); i++) {
-            copies.add(new LinkSink.Copy(
-                    names.get(i),
-                    rewinds,
-                    new LinkSink.Options(
-                            directories.get(i), name, restarts, deduplicates, keep.retention(), console()::error)));
-        }
-        return copies;
-    }
-
-    static String hostName() throws IOException {
-        final Path file = Path.of("/proc/sys/kernel/hostname"); // needs no name service
-        return Files.isReadable(file)
-                ? Files.readAllLines(file).getFirst()
-                : InetAddress.getLocalHost().getHostName();
+        plan.part = SitePlan.Part.SINK;
+        plan.directories = () -> directories;
+        plan.sourceNames = streams.isEmpty() && directories.size() == 1 ? List.of("") : streams;
+        plan.name = name;
+        plan.rewinds = rewinds;
+        plan.restarts = restarts;
+        plan.deduplicates = deduplicates;
+        address = addPeer(plan, source, receivePort.port());
+        plan.keys = network.keys(address, "read and change the stream");
+        receivePort.requireFree();
     }
 
     @Override
-    protected int run() throws IOException {
-        final List<String> names = streamNames();
-        if (name == null) {
-            name(hostName());
-        }
-        final HostPort address = network.peer(source);
-        final KeyDirectory keys = network.keys(address, "read and change the stream");
-        receivePort.requireFree();
-        Signals.defer();
-        try (EmbeddedDriver driver = EmbeddedDriver.launch();
-                NodeConnections nodes = network.connections(driver, keys);
-                PageServer page = pageOption.openLink(directories, names, new CounterMetrics(driver.aeron()))) {
-            return ServeRunner.run(
-                    page.watch(new LinkSink(
-                            SessionContext.of(driver.aeron(), kernels(), nodes).counted(),
-                            () -> SessionEndpoint.to(
-                                            address.host(),
-                                            address.port(),
-                                            mtu.bytes(),
-                                            Long.MAX_VALUE,
-                                            receivePort.port())
-                                    .of(address.node()),
-                            copies(names))),
-                    driver.newIdleStrategy(),
-                    console(),
-                    "copying " + address.text() + " to "
-                            + (directories.size() == 1 ? directories.getFirst() : directories.size() + " directories")
-                            + " until interrupted" + page.greeting());
-        } catch (final IllegalArgumentException e) {
-            throw new ParameterException(spec().commandLine(), e.getMessage(), e);
-        } catch (final AeronException e) {
-            throw new CommandFailure(e.getMessage(), e);
-        }
+    String activity(final SitePlan plan) {
+        return "copying " + address.text() + " to "
+                + (directories.size() == 1 ? directories.getFirst() : directories.size() + " directories");
     }
 }

@@ -16,14 +16,12 @@ import io.venation.journal.internal.SiteState;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
 import io.venation.link.LinkMessageWriter;
-import io.venation.link.internal.site.Promotion;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import org.agrona.concurrent.SystemEpochClock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -108,13 +106,6 @@ public final class LinkWriteCommand extends StorageCommand {
                     "Fail if written data waits and no acknowledgement arrives for this long, for example 30s. The data stays in the journal, and can still be replicated (default: wait for ever).")
     private Duration timeout;
 
-    @Option(
-            names = "--take-over",
-            description =
-                    "Write to a copy, because the site that it comes from is lost. From then on, this site has another"
-                            + " history than the lost one.")
-    private boolean takesOver;
-
     @Mixin
     private KeepOption keep;
 
@@ -141,11 +132,7 @@ public final class LinkWriteCommand extends StorageCommand {
         }
         Signals.defer();
         requireContent(hasMessages);
-        if (takesOver) {
-            takeOver();
-        } else {
-            requireOriginal();
-        }
+        requireOriginal();
         if (printsLastPosition) {
             printLastPosition();
         } else {
@@ -154,18 +141,6 @@ public final class LinkWriteCommand extends StorageCommand {
             }
         }
         return VenationMain.EXIT_OK;
-    }
-
-    private void takeOver() throws IOException {
-        FrameJournal.recover(directory, kernels(), SystemEpochClock.INSTANCE);
-        final String missing;
-        try (JournalControl control = JournalControl.open(directory)) {
-            missing = control.state().isWritable() ? "" : Promotion.missing(directory, control, kernels());
-        }
-        FrameJournal.takeOver(directory, kernels(), SystemEpochClock.INSTANCE);
-        if (!missing.isEmpty()) {
-            console().error("warning: " + missing + ". They are given up");
-        }
     }
 
     /** A running link holds the lock of a copy, so the writer would report only that. */
@@ -211,7 +186,7 @@ public final class LinkWriteCommand extends StorageCommand {
                 writer.recoveredPosition());
     }
 
-    /** The writers check this too, but only after a take-over, and without the names of the options. */
+    /** The writers check this too, but without the names of the options. */
     private void requireContent(final boolean hasMessages) throws IOException {
         if (!JournalDirectory.hasJournal(directory)) {
             return;

@@ -5,10 +5,10 @@ import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.Signals;
-import io.venation.link.LinkSource;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.site.Order;
 import io.venation.link.internal.site.OrderWait;
+import io.venation.link.internal.wire.LinkProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -34,7 +34,7 @@ public abstract class OrderCommand extends StorageCommand {
 
     @Override
     protected int run() throws IOException {
-        final String name = LinkSource.streamName(directory);
+        final String name = LinkProtocol.streamName(directory);
         if (order == Order.CREATE && !JournalSearch.isStreamName(name)) {
             throw new ParameterException(
                     spec().commandLine(), name + ": --all-in leaves such a directory out. Choose another name");

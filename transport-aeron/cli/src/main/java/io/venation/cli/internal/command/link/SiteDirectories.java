@@ -1,8 +1,8 @@
 package io.venation.cli.internal.command.link;
 
 import io.venation.internal.PrivateFiles;
-import io.venation.link.LinkSite;
 import io.venation.link.internal.JournalSearch;
+import io.venation.link.internal.site.StreamDirectories;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param together the same with {@code --together}, otherwise null.
  */
 record SiteDirectories(List<Path> named, Path parent, Path together, boolean hasTopics)
-        implements LinkSite.Directories {
+        implements StreamDirectories {
     @Override
     public List<Path> list() throws IOException {
         return parent == null

@@ -156,8 +156,11 @@ final class FromAeronTest extends StockDriverTest {
     }
 
     private static CommandRun append(final Path directory, final String line) {
-        return CommandRun.withInput(
-                bytes(line).byteArray(), "link", "write", directory.toString(), "--lines", "--take-over");
+        return CommandRun.withInput(bytes(line).byteArray(), "link", "write", directory.toString(), "--lines");
+    }
+
+    private static void failOver(final Path directory) {
+        assertEquals(0, CommandRun.of("link", "promote", directory.toString(), "--force").exitCode());
     }
 
     /** Uses the offsets of the format's page. */
@@ -194,10 +197,12 @@ final class FromAeronTest extends StockDriverTest {
         editFirstMark(mark -> mark.putLong(72, Long.MAX_VALUE)); // as a kill at the start of a batch leaves it
         final Path standby = folder.resolve("standby");
         replicate(journal, standby);
+        failOver(standby);
         assertEquals(0, append(standby, "rice").exitCode());
         replicate(standby, journal);
 
-        final Forked second = bridge(IPC + " --take-over");
+        failOver(journal);
+        final Forked second = bridge(IPC);
         offer(publication, "milk");
         offer(publication, "salt");
         second.waitFor(() -> read(journal).contains("salt"));

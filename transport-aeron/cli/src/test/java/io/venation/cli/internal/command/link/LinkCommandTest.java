@@ -337,7 +337,7 @@ final class LinkCommandTest {
             assertEquals(143, source.outcome().exitCode());
             assertEquals(0, source.driverDirectories(), "shared memory remains");
             assertFails(1, "is a copy of a stream from another site", link("write", copy));
-            assertEquals(0, link("write", copy, "--take-over").exitCode());
+            assertEquals(0, link("promote", copy, "--force").exitCode());
             assertEquals(0, link("write", copy).exitCode());
         }
     }

@@ -100,7 +100,8 @@ final class LinkStatusTest {
 
         assertContains(
                 "warning: this site lacks 1,000 messages in 4 frames that site-a had",
-                site.run("write --lines --take-over", "b\n").err());
+                site.run("promote --force", "").err());
+        site.write("write --lines", "b");
         final String status = site.out("status");
         assertContains("original in epoch 1", status);
         assertContains("warning: site-a has not seen epoch 1", status);

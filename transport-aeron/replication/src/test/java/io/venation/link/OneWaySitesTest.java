@@ -2,7 +2,6 @@ package io.venation.link;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,13 +11,11 @@ import io.venation.aeron.EncryptedReceiver;
 import io.venation.aeron.FreePort;
 import io.venation.aeron.LatticePlane;
 import io.venation.aeron.PlaneContext;
-import io.venation.hashing.Kernels;
-import io.venation.journal.FrameJournal;
 import io.venation.journal.Retention;
+import io.venation.log.Log;
+import io.venation.log.Site;
 import io.venation.message.MessageHandler;
 import io.venation.security.KeyDirectory;
-import io.venation.session.SessionContext;
-import io.venation.session.SessionEndpoint;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.agrona.concurrent.SystemEpochClock;
+import java.util.function.Supplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -35,10 +32,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests links in an application, with the examples of the documents. */
+/** Tests a site that only listens and one that only connects, with the examples of the documents. */
 @SmallProfile
 @Timeout(120)
-final class LinkEndTest {
+final class OneWaySitesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Acknowledgement DURABLE = new Acknowledgement.Durable();
 
@@ -70,6 +67,14 @@ final class LinkEndTest {
                 .errorHandler(error -> errors.add(error.getMessage())));
     }
 
+    private Site source(final LatticePlane plane) throws IOException {
+        return Site.builder(ordersA.getParent()).plane(plane).keys(siteA).listen(addressA).stream(ordersA).create(true).start();
+    }
+
+    private Site.Builder sink(final LatticePlane plane) {
+        return Site.builder(ordersB.getParent()).plane(plane).keys(siteB).peer("site-a").stream(ordersB);
+    }
+
     private static void write(final Path directory, final String text) throws IOException {
         try (LinkMessageWriter writer = LinkMessageWriter.open(directory, DURABLE, Retention.ALL)) {
             offer(writer, writer.recoveredPosition() + 1, text);
@@ -98,8 +103,8 @@ final class LinkEndTest {
             throws Exception {
         // begin source
         final Acknowledgement replicated = new Acknowledgement.Replicated(1);
-        try (LatticePlane plane = LatticePlane.launch();
-                LinkEnd _ = LinkEnd.source(plane, keys, address, directory);
+        final Site.Builder builder = Site.builder(directory.getParent()).keys(keys).listen(address);
+        try (Site _ = builder.stream(directory).create(true).start();
                 LinkMessageWriter writer = LinkMessageWriter.open(directory, replicated, Retention.ALL)) {
             application.run(writer);
         }
@@ -110,9 +115,9 @@ final class LinkEndTest {
             final KeyDirectory keys, final Path directory, final Application<LinkMessageReader> application)
             throws Exception {
         // begin sink
-        try (LatticePlane plane = LatticePlane.launch();
-                LinkEnd sink = LinkEnd.sink(plane, keys, "site-a", directory)) {
-            sink.awaitCaughtUp(Duration.ofMinutes(1)); // the first connection creates the journal
+        final Site.Builder builder = Site.builder(directory.getParent()).keys(keys).peer("site-a");
+        try (Site site = builder.stream(directory).start()) {
+            site.awaitCaughtUp(Duration.ofMinutes(1)); // the first connection creates the journal
             try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
                 application.run(reader);
             }
@@ -146,67 +151,71 @@ final class LinkEndTest {
         final String last = "x".repeat(5_000_000);
         try (LatticePlane a = launch();
                 LatticePlane b = launch();
-                LinkEnd sink = LinkEnd.sink(b, siteB, "site-a", ordersB)) {
-            try (LinkEnd source = LinkEnd.source(a, siteA, addressA, ordersA)) {
-                source.awaitCaughtUp(TIMEOUT);
+                Site sink = sink(b).start()) {
+            try (Site _ = source(a)) {
                 sink.awaitCaughtUp(TIMEOUT);
                 assertEquals(List.of(), read(ordersB));
                 write(ordersA, last);
             }
             assertEquals(List.of(last), read(ordersB));
             write(ordersA, "tea");
-            try (LinkEnd source = LinkEnd.source(a, siteA, addressA, ordersA)) {
-                source.awaitCaughtUp(TIMEOUT);
+            try (Site _ = source(a)) {
+                sink.awaitCaughtUp(TIMEOUT);
                 assertEquals(List.of(last, "tea"), read(ordersB));
             }
         }
         assertEquals(List.of(), errors);
     }
 
-    private static void failOver(
-            final LatticePlane plane, final KeyDirectory keys, final String address, final Path directory)
-            throws IOException {
-        FrameJournal.takeOver(directory, Kernels.select(), SystemEpochClock.INSTANCE);
-        try (LinkEnd _ = LinkEnd.source(plane, keys, address, directory);
-                LinkMessageWriter writer =
-                        LinkMessageWriter.open(directory, new Acknowledgement.Durable(), Retention.ALL)) {
-            replayInputAfter(writer.recoveredPosition(), writer);
+    @Test
+    @Tag("slow")
+    void shouldLeadWithoutAnAddressOnlyByForce() throws Exception {
+        siteA.trust("site-b", siteB.key().id(), "", "read:orders", "promote:orders");
+        siteB.trust("site-a", siteA.key().id(), addressA, "read:orders", "promote:orders");
+        write(ordersA, "tea");
+        try (LatticePlane a = launch();
+                LatticePlane b = launch();
+                Site copy = sink(b).start()) {
+            try (Site _ = source(a)) {
+                copy.awaitCaughtUp(TIMEOUT);
+                assertTrue(failure(() -> copy.promote("orders")).contains("does not listen"));
+                write(ordersA, "milk");
+            }
+            write(ordersA, "lost");
+            assertTrue(copy.failOver("orders").contains("site-a"));
+            write(ordersB, "rice");
         }
+        assertEquals(List.of("tea", "milk", "rice"), read(ordersB));
     }
 
-    private static void replayInputAfter(final long position, final LinkMessageWriter writer) {
-        offer(writer, position + 1, "after " + position);
-    }
-
-    private static void failBack(final LatticePlane plane, final KeyDirectory keys, final Path directory)
-            throws Exception {
-        try (LinkEnd sink = LinkEnd.rewindingSink(plane, keys, "site-b", directory)) {
-            sink.awaitCaughtUp(Duration.ofMinutes(1));
+    @Test
+    void shouldRunWithoutKeysOnLoopback() throws Exception {
+        try (Site a = Site.builder(ordersA.getParent()).withoutKeys("a").listen(addressA).peer(addressB).create(true).start();
+                Site b = Site.builder(ordersB.getParent()).withoutKeys("b").listen(addressB).peer(addressA).start()) {
+            b.log("orders");
+            final Log log = a.log("orders");
+            a.awaitCaughtUp(TIMEOUT);
+            assertEquals(0, log.append("tea".getBytes(UTF_8)).get());
+            assertEquals(List.of("tea"), read(ordersB));
         }
     }
 
     @Test
-    @Tag("slow")
-    void shouldFailOverAndRewindOnlyOnRequest() throws Exception {
-        write(ordersA, "tea");
-        try (LatticePlane a = launch();
-                LatticePlane b = launch()) {
-            try (LinkEnd _ = LinkEnd.source(a, siteA, addressA, ordersA);
-                    LinkEnd sink = LinkEnd.sink(b, siteB, "site-a", ordersB)) {
-                sink.awaitCaughtUp(TIMEOUT);
-            }
-            write(ordersA, "milk");
-            failOver(b, siteB, addressB, ordersB);
-            assertTrue(errors.getLast().contains("closed before all data was replicated"), errors::toString);
-            try (LinkEnd _ = LinkEnd.source(b, siteB, addressB, ordersB)) {
-                try (LinkEnd sink = LinkEnd.sink(a, siteA, "site-b", ordersA)) {
-                    assertTrue(failure(() -> sink.awaitCaughtUp(TIMEOUT)).contains("has another history"));
-                }
-                failBack(a, siteA, ordersA);
-            }
+    void shouldRefuseSettingsThatCannotWork() throws Exception {
+        try (LatticePlane plane = launch()) {
+            final Supplier<Site.Builder> open = () -> Site.builder(ordersA.getParent()).plane(plane).withoutKeys("a");
+            assertRefused("needs keys", open.get().listen("0.0.0.0:40914"));
+            assertRefused("needs keys", open.get().peer("site-b.invalid:40914"));
+            assertRefused("must be HOST:PORT", open.get().peer("site-b"));
+            assertRefused("must have 1..64 bytes", open.get().withoutKeys(""));
+            assertRefused("need an address", open.get().peer(addressB).create(true));
+            assertRefused("move together", open.get().together(true).stream(ordersB));
         }
-        assertEquals(List.of("tea", "after 0"), read(ordersA));
-        assertEquals(List.of("milk"), read(ordersA.resolve("tail-1")));
+    }
+
+    private static void assertRefused(final String reason, final Site.Builder builder) {
+        final String message = assertThrows(IllegalArgumentException.class, builder::start).getMessage();
+        assertTrue(message.contains(reason), message);
     }
 
     @Test
@@ -218,46 +227,11 @@ final class LinkEndTest {
         write(ordersA, "tea");
         write(pricesA, "4");
         try (LatticePlane plane = LatticePlane.launch(new PlaneContext().usesInvoker(true));
-                LinkEnd _ = LinkEnd.source(plane, siteA, addressA, ordersA, pricesA);
-                LinkEnd sink = LinkEnd.sink(plane, siteB, "site-a", pricesB, ordersB)) {
+                Site _ = source(plane);
+                Site sink = sink(plane).stream(pricesB).start()) {
             sink.awaitCaughtUp(TIMEOUT);
             assertEquals(List.of("tea"), read(ordersB));
             assertEquals(List.of("4"), read(pricesB));
-        }
-    }
-
-    @Test
-    @Tag("slow")
-    void shouldNotCountTheSourceOfARelayAsItsSink() throws Exception {
-        write(ordersA, "tea");
-        try (LatticePlane a = launch();
-                LatticePlane b = launch();
-                LinkEnd _ = LinkEnd.source(a, siteA, addressA, ordersA);
-                LinkEnd sink = LinkEnd.sink(b, siteB, "site-a", ordersB)) {
-            sink.awaitCaughtUp(TIMEOUT);
-            try (LinkSource relay = new LinkSource(
-                    SessionContext.of(b.aeron(), Kernels.select()),
-                    SessionEndpoint.at("127.0.0.1", FreePort.find()),
-                    new LinkSource.Options(ordersB, Retention.ALL, 0, _ -> null, _ -> {}))) {
-                Turns.until(() -> relay.control().peer("site-a").isStreaming());
-                assertFalse(relay.core().catchUp().getAsBoolean());
-            }
-        }
-    }
-
-    @Test
-    @Tag("slow")
-    void shouldReportOneStoppedStreamOfSeveral() throws Exception {
-        siteA.trust("site-b", siteB.key().id(), "", "read:orders", "read:prices");
-        final Path pricesA = ordersA.resolveSibling("prices");
-        write(pricesA, "4");
-        write(ordersA, "tea");
-        write(ordersB, "milk");
-        try (LatticePlane plane = launch();
-                LinkEnd _ = LinkEnd.source(plane, siteA, addressA, ordersA, pricesA);
-                LinkEnd sink = LinkEnd.sink(plane, siteB, "site-a", ordersB, ordersB.resolveSibling("prices"))) {
-            Turns.until(() -> errors.toString().contains("has another history"));
-            assertTrue(failure(sink::requireOpen).contains("has another history"));
         }
     }
 
@@ -271,11 +245,11 @@ final class LinkEndTest {
         try (LatticePlane a = launch();
                 LatticePlane b = launch()) {
             try (EncryptedReceiver _ = EncryptedReceiver.listen(a, siteA, addressA)) {
-                assertTrue(failure(() -> LinkEnd.source(a, siteA, addressA, ordersA))
+                assertTrue(failure(() -> source(a))
                         .contains("cannot listen"));
             }
-            try (LinkEnd _ = LinkEnd.source(a, siteA, addressA, ordersA);
-                    LinkEnd sink = LinkEnd.sink(b, siteB, "site-a", ordersB)) {
+            try (Site _ = source(a);
+                    Site sink = sink(b).start()) {
                 Turns.until(
                         () -> failure(() -> sink.awaitCaughtUp(Duration.ZERO)).contains("does not trust this node"));
                 siteA.trust("site-b", siteB.key().id(), "", "read:orders");
