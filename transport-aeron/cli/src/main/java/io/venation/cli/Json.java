@@ -18,7 +18,10 @@ import java.util.List;
  * lower case, and a byte array Base64.
  */
 public final class Json {
-    private static final JSON MAPPER = JSON.builder().register(new JsonRecords()).build();
+    private static final JSON MAPPER = JSON.builder()
+            .enable(JSON.Feature.ACCEPT_CASE_INSENSITIVE_ENUMS)
+            .register(new JsonRecords())
+            .build();
 
     private Json() {}
 
@@ -57,7 +60,7 @@ public final class Json {
     /**
      * Parses an object. Fields without a component are ignored, and components without a field are null, 0 or false.
      *
-     * @param <T>  a record of strings, numbers, booleans, lists, maps and such records.
+     * @param <T>  a record of strings, numbers, booleans, enums, ids of nodes, lists, maps and such records.
      * @param type its class.
      * @param text the JSON.
      * @return the record.

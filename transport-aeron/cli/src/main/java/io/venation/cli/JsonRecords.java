@@ -1,10 +1,12 @@
 package io.venation.cli;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.jr.ob.JacksonJrExtension;
 import com.fasterxml.jackson.jr.ob.api.ExtensionContext;
 import com.fasterxml.jackson.jr.ob.api.ReaderWriterModifier;
 import com.fasterxml.jackson.jr.ob.api.ReaderWriterProvider;
+import com.fasterxml.jackson.jr.ob.api.ValueReader;
 import com.fasterxml.jackson.jr.ob.api.ValueWriter;
 import com.fasterxml.jackson.jr.ob.impl.BeanPropertyIntrospector;
 import com.fasterxml.jackson.jr.ob.impl.BeanPropertyWriter;
@@ -48,10 +50,18 @@ final class JsonRecords extends JacksonJrExtension {
             public ValueWriter findValueWriter(final JSONWriter writer, final Class<?> type) {
                 return isText(type) || Enum.class.isAssignableFrom(type) || type.isRecord() ? new Writer(type) : null;
             }
+
+            @Override
+            public ValueReader findValueReader(final JSONReader reader, final Class<?> type) {
+                return type == NodeId.class ? new NodeIdReader() : null;
+            }
         });
         context.insertModifier(new ReaderWriterModifier() {
             @Override
             public POJODefinition pojoDefinitionForDeserialization(final JSONReader reader, final Class<?> type) {
+                if (!type.isRecord()) {
+                    return null;
+                }
                 final List<POJODefinition.Prop> properties = new ArrayList<>();
                 for (final RecordComponent part : type.getRecordComponents()) {
                     properties.add(new POJODefinition.Prop(name(part), part.getName(), null, null, null, null, null));
@@ -72,6 +82,17 @@ final class JsonRecords extends JacksonJrExtension {
         return name != null
                 ? name.value()
                 : component.getName().replaceAll("[A-Z]", "_$0").replaceFirst("^is_", "").toLowerCase(Locale.ROOT);
+    }
+
+    private static final class NodeIdReader extends ValueReader {
+        NodeIdReader() {
+            super(NodeId.class);
+        }
+
+        @Override
+        public Object read(final JSONReader reader, final JsonParser in) throws IOException {
+            return NodeId.parse(in.getText());
+        }
     }
 
     /** Writes the types that Jackson does not know, or names in another way. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.venation.receipt.Digest;
+import io.venation.security.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.DayOfWeek;
@@ -53,6 +54,14 @@ class JsonTest {
         final Outer outer = new Outer("ä", List.of(inner), Map.of("someKey", new Inner(1, false, 2, "x")), 0.5);
         assertEquals(outer, Json.parse(Outer.class, Json.of(outer)));
         assertEquals(List.of(outer), Json.parseList(Outer.class, Json.of(List.of(outer))));
+    }
+
+    @Test
+    void shouldParseEnumsAndIds() throws IOException {
+        record Meeting(DayOfWeek day, List<NodeId> nodes) {}
+        final Meeting meeting = new Meeting(DayOfWeek.MONDAY, List.of(NodeId.of(new Digest(1, 2, 3, 4))));
+        assertEquals(meeting, Json.parse(Meeting.class, Json.of(meeting)));
+        assertThrows(IOException.class, () -> Json.parse(Meeting.class, "{\"nodes\":[\"x\"]}"));
     }
 
     @Test

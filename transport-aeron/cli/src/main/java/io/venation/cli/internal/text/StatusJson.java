@@ -6,27 +6,29 @@ import io.venation.metrics.Samples;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Formats the one JSON object of {@code /status}, {@code top}, {@code node status} and {@code link status}. */
 public final class StatusJson {
     private StatusJson() {}
 
+    /** Describes a metric, and contains its values. */
+    record Family(String title, String help, String type, Metric.Unit unit, List<Sample> samples) {}
+
+    /** The value is a number, without a fraction if it is whole. */
+    record Sample(Map<String, String> labels, Object value) {}
+
     /**
      * Returns the object.
      *
      * @param command for example {@code venation link source}.
-     * @param details fields that only some commands have. They follow the metrics.
+     * @param details a record or a map with the fields that only some commands have. They follow the metrics.
      */
-    public static String of(final String command, final Samples metrics, final Map<String, Object> details) {
-        final Map<String, Object> byName = new LinkedHashMap<>();
-        metrics.values().forEach((metric, values) -> byName.put(metric.exportedName(), fields(metric, values)));
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("command", command);
-        fields.put("metrics", byName);
-        fields.putAll(details);
-        return Json.of(fields);
+    public static String of(final String command, final Samples metrics, final Object details) {
+        record Status(String command, Map<String, Family> metrics, @Json.Inline Object details) {}
+        final Map<String, Family> byName = new LinkedHashMap<>();
+        metrics.values().forEach((metric, values) -> byName.put(metric.exportedName(), family(metric, values)));
+        return Json.of(new Status(command, byName, details));
     }
 
     /** Returns the sum of the values of a metric in a parsed object; 0 if it has none. */
@@ -39,20 +41,11 @@ public final class StatusJson {
                 : 0;
     }
 
-    private static Map<String, Object> fields(final Metric metric, final Map<Map<String, String>, Double> values) {
-        final List<Object> samples = new ArrayList<>();
-        values.forEach((labels, value) -> {
-            final Map<String, Object> sample = new LinkedHashMap<>();
-            sample.put("labels", labels);
-            sample.put("value", value == value.longValue() ? (Number) value.longValue() : (Number) value);
-            samples.add(sample);
-        });
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("title", metric.title());
-        fields.put("help", metric.help());
-        fields.put("type", metric.isHistogram() ? "histogram" : metric.isCounter() ? "counter" : "gauge");
-        fields.put("unit", metric.unit().name().toLowerCase(Locale.ROOT));
-        fields.put("samples", samples);
-        return fields;
+    private static Family family(final Metric metric, final Map<Map<String, String>, Double> values) {
+        final List<Sample> samples = new ArrayList<>();
+        values.forEach((labels, value) ->
+                samples.add(new Sample(labels, value == value.longValue() ? (Number) value.longValue() : value)));
+        final String type = metric.isHistogram() ? "histogram" : metric.isCounter() ? "counter" : "gauge";
+        return new Family(metric.title(), metric.help(), type, metric.unit(), samples);
     }
 }
