@@ -7,7 +7,7 @@
                    xmlns:xi="http://www.w3.org/2001/XInclude"
                    package="io.venation.codec.link"
                    id="19"
-                   version="4" semanticVersion="4"
+                   version="5" semanticVersion="5"
                    description="a journal, from its source to its sinks"
                    byteOrder="littleEndian">
   <xi:include href="../../../../../dataplane/core/src/main/sbe/common-types.xml"/>
@@ -22,13 +22,12 @@
       <validValue name="STREAMING">0</validValue>
       <validValue name="OTHER_HISTORY">1</validValue>
       <validValue name="NOT_KEPT">2</validValue>
-      <validValue name="NO_STREAM" sinceVersion="2">3</validValue>
+      <validValue name="NO_STREAM">3</validValue>
     </enum>
     <enum name="ContentKind" encodingType="uint8" description="meaning of the payloads of a stream">
       <validValue name="BYTES">0</validValue>
       <validValue name="MESSAGES">1</validValue>
     </enum>
-    <type name="TakeOverId" primitiveType="uint8" length="16" description="random, one per take-over"/>
   </types>
 
   <sbe:message name="FollowRequest" id="1" description="sink: requests all frames from a sequence">
@@ -38,14 +37,14 @@
     <field name="restarts" id="4" type="BooleanType" description="if frames are no longer kept, begin with the first kept one"/>
     <field name="streamId" id="5" type="StreamId" description="of the sink's journal"/>
     <field name="deduplicates" id="6" type="BooleanType" description="the source sends Batch messages, and repeated frames only as receipts"/>
-    <field name="isOriginal" id="10" type="BooleanType" sinceVersion="3" description="the sink's journal is no copy yet, so it can have frames of its own"/>
-    <field name="hasMessages" id="11" type="BooleanType" sinceVersion="3" description="of the sink's journal, for an original that has lost all its frames"/>
-        <field name="process" id="12" type="int64" sinceVersion="4" description="random, one for each start of the sink"/>
-        <field name="vouchedHead" id="13" type="Digest" sinceVersion="4" description="chain head at the end of the frames for which the sink vouches, if that is before next; otherwise zero"/>
+    <field name="isOriginal" id="10" type="BooleanType" description="the sink's journal is no copy yet, so it can have frames of its own"/>
+    <field name="hasMessages" id="11" type="BooleanType" description="of the sink's journal, for an original that has lost all its frames"/>
+        <field name="process" id="12" type="int64" description="random, one for each start of the sink"/>
+        <field name="vouchedHead" id="13" type="Digest" description="chain head at the end of the frames for which the sink vouches, if that is before next; otherwise zero"/>
     <data name="name" id="7" type="varBytes" description="name of the sink, 1..64 bytes of UTF-8"/>
-    <data name="stream" id="8" type="varBytes" sinceVersion="2" description="name of the stream, up to 1,024 bytes of UTF-8; empty if the source chooses"/>
-    <data name="lineage" id="9" type="varBytes" sinceVersion="3" description="the epochs of the sink's journal; empty without one"/>
-        <data name="site" id="14" type="varBytes" sinceVersion="4" description="id, first frame and provenance of the sink's directory"/>
+    <data name="stream" id="8" type="varBytes" description="name of the stream, up to 1,024 bytes of UTF-8; empty if the source chooses"/>
+    <data name="lineage" id="9" type="varBytes" description="the epochs of the sink's journal; empty without one"/>
+        <data name="site" id="14" type="varBytes" description="id, first frame and provenance of the sink's directory"/>
   </sbe:message>
   <sbe:message name="FollowReply" id="2" description="source: the frames follow on the frame stream if the result is STREAMING">
     <field name="result" id="1" type="FollowResult"/>
@@ -53,27 +52,27 @@
     <field name="streamId" id="3" type="StreamId"/>
     <field name="next" id="4" type="uint64" description="first sequence that follows; if the result is NOT_KEPT, the first that is kept"/>
     <field name="chainHead" id="5" type="Digest" description="head of the receipt chain before it"/>
-    <field name="first" id="6" type="uint64" sinceVersion="2" description="first frame that the source keeps"/>
-    <field name="durable" id="7" type="uint64" sinceVersion="2" description="end of its durable frames"/>
-    <field name="suite" id="8" type="uint8" sinceVersion="2" description="as in the receipts of this stream"/>
-    <field name="content" id="9" type="ContentKind" sinceVersion="2" description="can change while the stream has no frame"/>
-    <field name="messageCount" id="11" type="int64" sinceVersion="3" description="messages in the durable frames, -1 if unknown"/>
-    <field name="isOriginal" id="12" type="BooleanType" sinceVersion="3" description="false if the source is a copy"/>
-    <data name="stream" id="10" type="varBytes" sinceVersion="2" description="name of the stream; with NO_STREAM, the names that the sink may read, for its user. Up to 1,024 bytes of UTF-8"/>
-    <data name="lineage" id="13" type="varBytes" sinceVersion="3" description="the epochs of the source; empty with NO_STREAM"/>
-        <data name="site" id="14" type="varBytes" sinceVersion="4" description="id, first frame and provenance of the source's directory; empty with NO_STREAM"/>
+    <field name="first" id="6" type="uint64" description="first frame that the source keeps"/>
+    <field name="durable" id="7" type="uint64" description="end of its durable frames"/>
+    <field name="suite" id="8" type="uint8" description="as in the receipts of this stream"/>
+    <field name="content" id="9" type="ContentKind" description="can change while the stream has no frame"/>
+    <field name="messageCount" id="11" type="int64" description="messages in the durable frames, -1 if unknown"/>
+    <field name="isOriginal" id="12" type="BooleanType" description="false if the source is a copy"/>
+    <data name="stream" id="10" type="varBytes" description="name of the stream; with NO_STREAM, the names that the sink may read, for its user. Up to 1,024 bytes of UTF-8"/>
+    <data name="lineage" id="13" type="varBytes" description="the epochs of the source; empty with NO_STREAM"/>
+        <data name="site" id="14" type="varBytes" description="id, first frame and provenance of the source's directory; empty with NO_STREAM"/>
   </sbe:message>
-  <sbe:message name="Beat" id="3" description="source: sent every second">
+  <sbe:message name="Beat" id="3" description="source: sent at the start of a lane, and at most every second if its durable position has changed">
     <field name="timeNs" id="1" type="int64" description="the source's clock; the sink repeats it"/>
     <field name="durable" id="2" type="uint64" description="next sequence that the source can send"/>
-    <field name="messageCount" id="3" type="int64" sinceVersion="3" description="messages before it, -1 if unknown"/>
-    <field name="watermark" id="4" type="int64" sinceVersion="3" description="frames from this sequence on lack an acknowledgement, even if they are durable at the sink; 2^48 - 1 if none does"/>
+    <field name="messageCount" id="3" type="int64" description="messages before it, -1 if unknown"/>
+    <field name="watermark" id="4" type="int64" description="frames from this sequence on lack an acknowledgement, even if they are durable at the sink; 2^48 - 1 if none does"/>
   </sbe:message>
   <sbe:message name="Durable" id="4" description="sink: reports its durable frames">
     <field name="next" id="1" type="uint64" description="all frames before this sequence are on disk"/>
     <field name="chainHead" id="2" type="Digest" description="head of the sink's receipt chain before it"/>
     <field name="timeNs" id="3" type="int64" description="time of the last Beat, 0 if it is already answered"/>
-    <field name="wantsWatermark" id="4" type="BooleanType" sinceVersion="3" description="asks for a Beat after each change of the watermark"/>
+    <field name="wantsWatermark" id="4" type="BooleanType" description="asks for a Beat after each change of the watermark"/>
   </sbe:message>
   <sbe:message name="RepairRequest" id="5" description="either end: requests a frame that is damaged in its journal">
     <field name="sequence" id="1" type="uint64"/>
@@ -117,51 +116,46 @@
     <data name="inclusion" id="6" type="varBytes" description="MerkleProof: the frame is in the tree of the first head"/>
     <data name="frame" id="7" type="varBytes" description="the sealed frame (frame.xml)"/>
   </sbe:message>
-  <sbe:message name="Content" id="10" sinceVersion="2" description="source: precedes the first frame of a lane">
+  <sbe:message name="Content" id="10" description="source: precedes the first frame of a lane">
     <field name="content" id="1" type="ContentKind"/>
   </sbe:message>
-  <sbe:message name="LaneSwitch" id="11" sinceVersion="2" description="either end: its next messages belong to this lane">
+  <sbe:message name="LaneSwitch" id="11" description="either end: its next messages belong to this lane">
     <field name="lane" id="1" type="int32" description="1 or more"/>
   </sbe:message>
-  <sbe:message name="LaneEnd" id="12" sinceVersion="2" description="either end: ends the current lane. The session continues">
+  <sbe:message name="LaneEnd" id="12" description="either end: ends the current lane. The session continues">
     <field name="isRejected" id="1" type="BooleanType" description="a frame did not verify"/>
     <data name="text" id="2" type="varBytes" description="one line for the user, up to 1,024 bytes of UTF-8"/>
   </sbe:message>
-  <sbe:message name="Ping" id="13" sinceVersion="2" description="source: sent every second for all lanes above 0. The sink returns it">
+  <sbe:message name="Ping" id="13" description="source: sent every second, outside all lanes. The sink returns it">
     <field name="timeNs" id="1" type="int64" description="the source's clock"/>
   </sbe:message>
-  <sbe:message name="TakeOverRecord" id="14" sinceVersion="2" description="source: a copy became the original">
-    <field name="takeOverId" id="1" type="TakeOverId"/>
-    <field name="sequence" id="2" type="uint64" description="first frame of the new writer"/>
-    <field name="chainHead" id="3" type="Digest" description="head of the receipt chain before it"/>
-  </sbe:message>
-  <sbe:message name="ChainRequest" id="15" sinceVersion="2" description="sink: after OTHER_HISTORY, requests the chain head before a frame">
+  <sbe:message name="ChainRequest" id="15" description="sink: after OTHER_HISTORY, requests the chain head before a frame">
     <field name="sequence" id="1" type="uint64"/>
   </sbe:message>
-  <sbe:message name="ChainReply" id="16" sinceVersion="2" description="source: answers ChainRequest">
+  <sbe:message name="ChainReply" id="16" description="source: answers ChainRequest">
     <field name="sequence" id="1" type="uint64"/>
     <field name="chainHead" id="2" type="Digest"/>
     <field name="isKept" id="3" type="BooleanType" description="false if the source cannot compute the head"/>
   </sbe:message>
-<sbe:message name="SiteReport" id="17" sinceVersion="3" description="either end, outside all lanes: describes a stream at its site">
-        <field name="process" id="3" type="int64" sinceVersion="4" description="random, one for each start of the site"/>
+<sbe:message name="SiteReport" id="17" description="either end, outside all lanes: describes a stream at its site">
+        <field name="process" id="3" type="int64" description="random, one for each start of the site"/>
     <data name="stream" id="1" type="varBytes" description="name of the stream, up to 1,024 bytes of UTF-8"/>
     <data name="report" id="2" type="varBytes" description="role, epochs, position, and the steps of a switchover"/>
   </sbe:message>
-  <sbe:message name="ConsumerPosition" id="18" sinceVersion="3" description="either end of a streaming lane: the position of a shared consumer">
+  <sbe:message name="ConsumerPosition" id="18" description="either end of a streaming lane: the position of a shared consumer">
     <data name="name" id="1" type="varBytes" description="of the consumer, 1 to 64 bytes"/>
     <data name="position" id="2" type="varBytes" description="next message, epoch, removal and version vector"/>
   </sbe:message>
-    <sbe:message name="FetchRequest" id="19" sinceVersion="4" description="either end, outside all lanes: requests up to 16 frames for a promotion">
+    <sbe:message name="FetchRequest" id="19" description="either end, outside all lanes: requests up to 16 frames for a promotion">
         <field name="next" id="1" type="uint64" description="first requested sequence"/>
         <field name="chainHead" id="2" type="Digest" description="head of the receipt chain before it"/>
         <data name="stream" id="3" type="varBytes" description="name of a reported stream"/>
     </sbe:message>
 
-    <sbe:message name="FetchPart" id="20" sinceVersion="4" description="either end: the next bytes of the requested sealed frames">
+    <sbe:message name="FetchPart" id="20" description="either end: the next bytes of the requested sealed frames">
         <data name="content" id="1" type="varBytes" description="up to 6,224 bytes; empty at the end of the answer"/>
     </sbe:message>
-    <sbe:message name="ConsumerCheck" id="21" sinceVersion="4" description="source: the sink returns it when all earlier positions of the lane are durable">
+    <sbe:message name="ConsumerCheck" id="21" description="source: the sink returns it when all earlier positions of the lane are durable">
         <field name="ticket" id="1" type="int64" description="rises with each check"/>
     </sbe:message>
 </sbe:messageSchema>

@@ -355,15 +355,15 @@ public final class PeerStatus {
         return isSource() ? get(PeerEntryEncoder.messageCountEncodingOffset()) : UNKNOWN;
     }
 
-    /** Records the version of the protocol and the epoch of the peer. The epoch is null if the peer is too old to name it. */
-    public void met(final int protocol, final UUID epochId) {
-        set(PeerEntryEncoder.protocolEncodingOffset(), protocol);
-        set(PeerEntryEncoder.epochTagEncodingOffset(), epochId == null ? 0 : tag(epochId));
-    }
-
-    /** Returns the version of the link's protocol in the last connection, or 0 if an earlier release has made it. */
+    /** Returns 0 if an earlier release has made the last connection. */
     public int protocol() {
         return (int) get(PeerEntryEncoder.protocolEncodingOffset());
+    }
+
+    /** Records the epoch of the peer. */
+    public void met(final UUID epochId) {
+        set(PeerEntryEncoder.protocolEncodingOffset(), 5);
+        set(PeerEntryEncoder.epochTagEncodingOffset(), tag(epochId));
     }
 
     /** Returns whether the peer was in an epoch when it was last heard. */

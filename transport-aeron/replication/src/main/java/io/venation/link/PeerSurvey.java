@@ -10,7 +10,6 @@ import io.venation.link.StreamStatus.Lag;
 import io.venation.link.StreamStatus.Peer;
 import io.venation.link.StreamStatus.Relation;
 import io.venation.link.internal.read.MessageSearch;
-import io.venation.link.internal.wire.Dialect;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.message.internal.StreamEnd;
 import java.io.IOException;
@@ -39,9 +38,7 @@ final class PeerSurvey implements AutoCloseable {
         hasMessages = control.content() == StreamContent.MESSAGES;
         entries = control.peers();
         source = entries.stream()
-                .filter(entry -> state.role().isCopy()
-                        && (entry.isSource()
-                                || entry.durable() > control.written())) // an earlier release marks no source
+                .filter(entry -> state.role().isCopy() && entry.isSource())
                 .max(Comparator.comparing(PeerStatus::isStreaming).thenComparingLong(PeerStatus::heardMs))
                 .orElse(null);
         search = new MessageSearch(directory, control, Kernels.select());
@@ -51,8 +48,7 @@ final class PeerSurvey implements AutoCloseable {
         final List<Peer> peers = new ArrayList<>();
         for (final PeerStatus entry : entries) {
             final Relation relation = relation(entry);
-            final long durable =
-                    relation == Relation.SINK && entry.protocol() != 0 ? entry.confirmed() : entry.durable();
+            final long durable = relation == Relation.SINK ? entry.confirmed() : entry.durable();
             final Alert alert = entry.alert();
             peers.add(new Peer(
                     entry,
@@ -60,13 +56,8 @@ final class PeerSurvey implements AutoCloseable {
                     relation,
                     durable,
                     relation == Relation.SINK ? lag(durable) : Lag.NONE,
-                    state.epoch().number() == 0
-                            || entry.isIn(state.epoch().id())
-                            || entry.confirmed() > 0
-                            || (relation == Relation.SOURCE
-                                    && !Dialect.of(entry.protocol()).hasEpochs()),
-                    alert == null ? "" : alert.text(entry.name(), LinkProtocol.streamName(directory)),
-                    Dialect.lacks(entry)));
+                    state.epoch().number() == 0 || entry.isIn(state.epoch().id()) || entry.confirmed() > 0,
+                    alert == null ? "" : alert.text(entry.name(), LinkProtocol.streamName(directory))));
         }
         return List.copyOf(peers);
     }
@@ -75,7 +66,7 @@ final class PeerSurvey implements AutoCloseable {
         if (entry.equals(source)) {
             return Relation.SOURCE;
         }
-        final boolean hasFollowed = entry.isStreaming() || entry.confirmed() > 0 || entry.protocol() == 0;
+        final boolean hasFollowed = entry.isStreaming() || entry.confirmed() > 0;
         return !state.role().isCopy() || (hasFollowed && !entry.isSource()) ? Relation.SINK : Relation.NONE;
     }
 

@@ -28,7 +28,7 @@ public record SiteStatus(String name, State state, StallCause cause, long stalle
      * Reads the status of a site.
      *
      * @param peer from {@link io.venation.journal.JournalControl#peers()}.
-     * @return the status. If a process of release 0.1.0 has the connection, it has no path and is never stalled.
+     * @return the status.
      */
     public static SiteStatus of(final PeerStatus peer) {
         if (!peer.isStreaming()) {

@@ -118,7 +118,6 @@ public record StreamStatus(
      * @param lag          frames of this site that a sink lacks.
      * @param hasSeenEpoch false if the site can still acknowledge for an earlier original.
      * @param alert        a disagreement with its remedy, or an empty text.
-     * @param lacks        the guarantees that an earlier release does not give, or an empty text.
      */
     public record Peer(
             PeerStatus entry,
@@ -127,8 +126,11 @@ public record StreamStatus(
             long durable,
             Lag lag,
             boolean hasSeenEpoch,
-            String alert,
-            String lacks) {}
+            String alert) {
+        public String lacks() {
+            return "";
+        }
+    }
 
     /**
      * Reads the status. Any thread of any process.
@@ -272,9 +274,6 @@ public record StreamStatus(
                     site.connection().name() + " has not seen epoch "
                             + state.epoch().text()
                             + ", as far as this site knows. So it can still write or acknowledge in an earlier one. Connect it, or keep writers away from it");
-        }
-        if (!site.lacks().isEmpty()) {
-            warnings.add(site.lacks());
         }
     }
 

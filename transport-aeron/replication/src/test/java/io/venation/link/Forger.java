@@ -1,22 +1,52 @@
 package io.venation.link;
 
+import io.venation.codec.link.FollowRequestDecoder;
+import io.venation.codec.link.LaneEndDecoder;
+import io.venation.codec.link.LaneSwitchEncoder;
 import io.venation.codec.session.MessageHeaderDecoder;
+import io.venation.journal.internal.Fields;
+import io.venation.journal.internal.Lineage;
+import io.venation.link.internal.wire.LinkProtocol;
+import io.venation.link.internal.wire.SiteFacts;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
 import io.venation.session.SessionHandler;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 
-/** Sends the messages of a test, one at a time, and ignores those of the peer. */
+/** Sends the messages of a test, one at a time, and notes why the peer ends the lane or the session. */
 final class Forger implements SessionHandler {
+    /** Valid values for the fields of a request or reply. */
+    static final byte[] SITE = Fields.encode(SiteFacts.UNKNOWN::write);
+
+    static final UUID STREAM = new UUID(1, 2);
+    static final byte[] LINEAGE = LinkProtocol.bytes(Lineage.of(STREAM));
+
     private final List<Consumer<Session>> messages;
     private Session session;
     private int sentCount;
+    private boolean awaitsRequest;
     String failure;
 
     Forger(final List<Consumer<Session>> messages) {
         this.messages = messages;
+    }
+
+    /** Sends the messages in the first lane. */
+    static Forger inLane(final List<Consumer<Session>> messages) {
+        final Consumer<Session> lane =
+                session -> session.out().begin(new LaneSwitchEncoder()).lane(1);
+        return new Forger(Stream.concat(Stream.of(lane), messages.stream()).toList());
+    }
+
+    /** Does the same as a source, after the sink has opened that lane. */
+    static Forger answering(final List<Consumer<Session>> messages) {
+        final Forger forger = inLane(messages);
+        forger.awaitsRequest = true;
+        return forger;
     }
 
     Forger on(final Session opened) {
@@ -25,11 +55,18 @@ final class Forger implements SessionHandler {
     }
 
     @Override
-    public void onMessage(final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset) {}
+    public void onMessage(final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset) {
+        awaitsRequest &= header.templateId() != FollowRequestDecoder.TEMPLATE_ID;
+        if (header.templateId() == LaneEndDecoder.TEMPLATE_ID) {
+            final LaneEndDecoder end =
+                    new LaneEndDecoder().wrap(buffer, offset, header.blockLength(), header.version());
+            failure = LinkProtocol.text(end.textLength(), end::getText);
+        }
+    }
 
     @Override
     public int onTurn() {
-        if (sentCount == messages.size() || session.flush() == 0) {
+        if (awaitsRequest || sentCount == messages.size() || session.flush() == 0) {
             return 0;
         }
         messages.get(sentCount++).accept(session);

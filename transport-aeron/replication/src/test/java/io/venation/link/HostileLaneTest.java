@@ -18,13 +18,14 @@ import io.venation.codec.link.FollowResult;
 import io.venation.codec.link.LaneEndEncoder;
 import io.venation.codec.link.LaneSwitchEncoder;
 import io.venation.codec.link.PingEncoder;
-import io.venation.codec.link.TakeOverRecordEncoder;
 import io.venation.frame.PrintableText;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.journal.SegmentHeader;
 import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.receipt.Suite;
 import io.venation.session.ClientSession;
+import io.venation.session.Protocol;
 import io.venation.session.Session;
 import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionServer;
@@ -32,7 +33,6 @@ import io.venation.session.internal.FramePrefix;
 import io.venation.transfer.Turns;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Sends invalid messages of version 2. Each must end the session with its own reason, and add no frame. */
+/** Sends invalid messages. Each must end the lane or the session with its own reason, and add no frame. */
 final class HostileLaneTest extends LinkSites {
     private static final byte[] ZEROES = new byte[2_000];
 
@@ -61,15 +61,11 @@ final class HostileLaneTest extends LinkSites {
                 .putName(new byte[] {'h'}, 0, 1)
                 .putStream(stream.getBytes(StandardCharsets.UTF_8), 0, stream.length())
                 .putLineage(new byte[0], 0, 0)
-                .putSite(new byte[0], 0, 0);
+                .putSite(Forger.SITE, 0, Forger.SITE.length);
     }
 
     private static Consumer<Session> chainRequest(final long sequence) {
         return session -> session.out().begin(new ChainRequestEncoder()).sequence(sequence);
-    }
-
-    private static Consumer<Session> takeOver(final long sequence) {
-        return session -> session.out().begin(new TakeOverRecordEncoder()).sequence(sequence);
     }
 
     private static Consumer<Session> content(final ContentKind kind) {
@@ -87,24 +83,27 @@ final class HostileLaneTest extends LinkSites {
     private static Stream<Script> scriptsOfSinks() {
         return Stream.of(
                 new Script("lane -1 is out of range", List.of(HostileLaneTest::ping, lane(-1))),
-                new Script("lane 1 is out of range", List.of(follow("a"), lane(1))),
+                new Script("lane 0 is out of range", List.of(lane(1), follow("a"), lane(0))),
+                new Script("outside all lanes", List.of(follow("a"))),
                 new Script("has requested no stream", List.of(lane(1), end(0), lane(2), chainRequest(0))),
-                new Script("has requested no stream", List.of(follow("none"), chainRequest(0))),
+                new Script("has requested no stream", List.of(lane(1), follow("none"), chainRequest(0))),
                 new Script("second request for one stream", List.of(lane(1), follow("a"), lane(2), follow("a"))),
-                new Script("the limit is 1024", List.of(follow("a".repeat(1_025)))),
+                new Script("the limit is 1024", List.of(lane(1), follow("a".repeat(1_025)))),
                 new Script("the limit is 1024", List.of(lane(1), follow("a"), end(1_025))),
-                new Script("out of range", List.of(follow("a"), chainRequest(Long.MAX_VALUE), chainRequest(-1))),
+                new Script(
+                        "out of range", List.of(lane(1), follow("a"), chainRequest(Long.MAX_VALUE), chainRequest(-1))),
                 new Script(
                         "too often",
                         IntStream.rangeClosed(1, 30_000)
                                 .boxed()
                                 .flatMap(id -> Stream.of(lane(id), end(0)))
                                 .toList()),
-                new Script("unknown kind 14", List.of(follow("a"), takeOver(0))),
+                new Script("unknown kind 10", List.of(lane(1), follow("a"), content(ContentKind.BYTES))),
                 new Script(
                         "too many chain heads",
-                        IntStream.range(0, 66)
-                                .mapToObj(i -> i == 0 ? follow("a") : chainRequest(i))
+                        Stream.concat(
+                                        Stream.of(lane(1), follow("a")),
+                                        IntStream.range(1, 66).mapToObj(HostileLaneTest::chainRequest))
                                 .toList()),
                 new Script(
                         "too many streams",
@@ -139,18 +138,36 @@ final class HostileLaneTest extends LinkSites {
         }
     }
 
+    @Test
+    void shouldRefuseASinkOfAnotherVersion() throws Exception {
+        final Protocol earlier =
+                new Protocol(LinkProtocol.PROTOCOL.schemaId(), 4, 4, Protocol.Frames.TO_CLIENT, "sink", "source", "");
+        try (LinkAgent source = source("a")) {
+            final Forger forger = new Forger(List.of(lane(1), follow("a")));
+            final ClientSession session =
+                    new ClientSession(context(), earlier, SessionEndpoint.to("127.0.0.1", port, 0), null, forger);
+            forger.on(session);
+            Turns.until(() -> forger.failure != null, source, Turns.of(session::doWork));
+            session.close();
+
+            assertTrue(forger.failure.contains("no common version"), forger.failure);
+            assertEquals(List.of(), Halves.control(source).peers());
+        }
+    }
+
     private static Consumer<Session> reply(final char stream, final int suite) {
         return session -> session.out()
                 .begin(new FollowReplyEncoder())
                 .result(FollowResult.STREAMING)
                 .segmentFrames(SEGMENT_FRAMES)
+                .putStreamId(SegmentHeader.bytes(Forger.STREAM), 0, 16)
                 .next(0)
                 .putChainHead(ZEROES, 0, 32)
                 .suite((short) suite)
                 .content(ContentKind.BYTES)
                 .putStream(new byte[] {(byte) stream}, 0, 1)
-                .putLineage(new byte[0], 0, 0)
-                .putSite(new byte[0], 0, 0);
+                .putLineage(Forger.LINEAGE, 0, Forger.LINEAGE.length)
+                .putSite(Forger.SITE, 0, Forger.SITE.length);
     }
 
     private static Consumer<Session> frame(final long prefix) {
@@ -173,10 +190,8 @@ final class HostileLaneTest extends LinkSites {
                 new Script("at the wrong time", List.of(bytes)),
                 new Script("at the wrong time", List.of(reply, bytes, content(ContentKind.MESSAGES))),
                 new Script("content of an unknown kind", List.of(reply, content(ContentKind.NULL_VAL))),
-                new Script("lane 7 is out of range", List.of(lane(7))),
+                new Script("lane 7 was not requested", List.of(lane(7), bytes)),
                 new Script("reported: ", List.of(end(3))),
-                new Script("out of range", List.of(takeOver(-1))),
-                new Script("too many take-overs", Collections.nCopies(513, takeOver(1))),
                 new Script(
                         "chain head that was not requested",
                         List.of(session ->
@@ -187,11 +202,11 @@ final class HostileLaneTest extends LinkSites {
                                 reply,
                                 session ->
                                         session.out().begin(new BatchEncoder()).repeatsCount(0))),
-                new Script("is malformed", List.of(frame(FramePrefix.of(0, 159)))),
-                new Script("is malformed", List.of(frame(FramePrefix.of(0, 12_449)))),
+                new Script("is malformed", List.of(frame(FramePrefix.of(1, 159)))),
+                new Script("is malformed", List.of(frame(FramePrefix.of(1, 12_449)))),
                 new Script("is malformed", List.of(frame(FramePrefix.of(1, 160) ^ 1))),
-                new Script("lane 1 was not requested", List.of(frame(FramePrefix.of(1, 160)))),
-                new Script("frame 0 does not verify", List.of(frame(FramePrefix.of(0, 160)), reply, bytes)));
+                new Script("lane 2 was not requested", List.of(frame(FramePrefix.of(2, 160)))),
+                new Script("frame 0 does not verify", List.of(frame(FramePrefix.of(1, 160)), reply, bytes)));
     }
 
     @ParameterizedTest
@@ -203,7 +218,7 @@ final class HostileLaneTest extends LinkSites {
                         LinkProtocol.PROTOCOL,
                         SessionEndpoint.at("127.0.0.1", port),
                         new SessionServer.Options(1, Suite.DEFAULT, 0),
-                        session -> new Forger(script.messages).on(session));
+                        session -> Forger.answering(script.messages).on(session));
                 LinkAgent sink = sink(copy("a", "copy"))) {
             Turns.rapidlyUntil(() -> logged("connecting again") > 0, sink, Turns.of(server::doWork));
             assertEquals(1, logged(script.reason), sinkLog::toString);

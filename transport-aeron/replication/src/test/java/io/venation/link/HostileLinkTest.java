@@ -45,7 +45,6 @@ import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -71,7 +70,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HostileLinkTest {
     private static final int SEGMENT_FRAMES = 16;
     private static final int FRAME_COUNT = 20;
-    private static final UUID STREAM = new UUID(1, 2);
 
     @TempDir(factory = MemoryFolder.class)
     private Path folder;
@@ -91,7 +89,7 @@ final class HostileLinkTest {
         origin = folder.resolve("origin");
         FrameJournal.create(
                         origin,
-                        new SegmentHeader(STREAM, Suite.DEFAULT, SEGMENT_FRAMES, 0, SegmentHeader.NO_HEAD),
+                        new SegmentHeader(Forger.STREAM, Suite.DEFAULT, SEGMENT_FRAMES, 0, SegmentHeader.NO_HEAD),
                         kernels,
                         SystemEpochClock.INSTANCE,
                         false)
@@ -135,11 +133,11 @@ final class HostileLinkTest {
                 .isEmpty(next == 0 ? BooleanType.T : BooleanType.F)
                 .restarts(BooleanType.T)
                 .deduplicates(BooleanType.F)
-                .putStreamId(SegmentHeader.bytes(STREAM), 0, 16)
+                .putStreamId(SegmentHeader.bytes(Forger.STREAM), 0, 16)
                 .putName(text, 0, text.length)
                 .putStream(new byte[0], 0, 0)
-                .putLineage(new byte[0], 0, 0)
-                .putSite(new byte[0], 0, 0);
+                .putLineage(Forger.LINEAGE, 0, Forger.LINEAGE.length)
+                .putSite(Forger.SITE, 0, Forger.SITE.length);
     }
 
     private static void durable(final Session session, final long next) {
@@ -181,7 +179,7 @@ final class HostileLinkTest {
     void shouldEndTheSessionOfAHostileSink(final List<Consumer<Session>> messages) throws Exception {
         try (LinkAgent source = source();
                 LinkAgent honest = sink("copy", false)) {
-            final Forger forger = new Forger(messages);
+            final Forger forger = Forger.inLane(messages);
             final ClientSession session = new ClientSession(context(), LinkProtocol.PROTOCOL, endpoint, null, forger);
             forger.on(session);
             Turns.until(() -> session.doWork() >= 0 && forger.failure != null, source);
@@ -200,7 +198,7 @@ final class HostileLinkTest {
                 LinkAgent first = sink("first", false);
                 LinkAgent second = sink("second", false)) {
             Turns.until(
-                    () -> log.stream().anyMatch(line -> line.startsWith("a sink with the same name")),
+                    () -> log.stream().anyMatch(line -> line.contains("a sink with the same name")),
                     source,
                     first,
                     second);
@@ -237,7 +235,7 @@ final class HostileLinkTest {
     @Test
     void shouldIgnoreARepairThatWasNotRequested() throws Exception {
         try (LinkAgent source = source()) {
-            final Forger forger = new Forger(List.of(
+            final Forger forger = Forger.inLane(List.of(
                     session -> follow(session, "hostile", 0),
                     session -> repairPart(session, -1),
                     session -> repairPart(session, 3),
@@ -285,14 +283,14 @@ final class HostileLinkTest {
                 .begin(new FollowReplyEncoder())
                 .result(result)
                 .segmentFrames(frames)
-                .putStreamId(SegmentHeader.bytes(STREAM), 0, 16)
+                .putStreamId(SegmentHeader.bytes(Forger.STREAM), 0, 16)
                 .next(next)
                 .putChainHead(new byte[32], 0, 32)
                 .suite((short) Suite.DEFAULT.toByte())
                 .content(ContentKind.BYTES)
                 .putStream(new byte[0], 0, 0)
-                .putLineage(new byte[0], 0, 0)
-                .putSite(new byte[0], 0, 0);
+                .putLineage(Forger.LINEAGE, 0, Forger.LINEAGE.length)
+                .putSite(Forger.SITE, 0, Forger.SITE.length);
     }
 
     private static Stream<List<Consumer<Session>>> messagesOfSources() {
@@ -321,7 +319,7 @@ final class HostileLinkTest {
         final List<Forger> forgers = new ArrayList<>();
         final SessionServer server = new SessionServer(
                 context(), LinkProtocol.PROTOCOL, endpoint, new SessionServer.Options(1, Suite.DEFAULT, 0), session -> {
-                    forgers.add(new Forger(messages).on(session));
+                    forgers.add(Forger.answering(messages).on(session));
                     return forgers.getLast();
                 });
         try {

@@ -102,8 +102,8 @@ final class RetentionHoldTest {
         fill(true);
         hold(List.of("a"), List.of());
         control.peer("a").announce(25, 50, 1);
-        control.peer("a").met(3, control.state().epoch().id());
-        control.peer("sibling").met(3, control.state().epoch().id());
+        control.peer("a").met(control.state().epoch().id());
+        control.peer("sibling").met(control.state().epoch().id());
         assertEquals(24, retain());
         assertEquals(List.of(), log);
     }

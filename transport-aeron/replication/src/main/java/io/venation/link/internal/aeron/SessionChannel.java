@@ -4,7 +4,6 @@ import io.aeron.Publication;
 import io.venation.aeron.LineStatus;
 import io.venation.link.internal.wire.Channel;
 import io.venation.message.internal.Delivery;
-import io.venation.receipt.Suite;
 import io.venation.session.ClientSession;
 import io.venation.session.PathStatus;
 import io.venation.session.Protocol;
@@ -57,16 +56,6 @@ public final class SessionChannel extends SessionFrames implements Channel {
     @Override
     public String node() {
         return session.node();
-    }
-
-    @Override
-    public int version() {
-        return session.version();
-    }
-
-    @Override
-    public Suite peerSuite() {
-        return session.peerSuite();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.venation.link.internal.source.Source;
 import io.venation.link.internal.source.SourceStream;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.LinkSession;
+import io.venation.receipt.Suite;
 import io.venation.security.Permission;
 import io.venation.session.Protocol;
 import io.venation.session.SessionContext;
@@ -52,7 +53,7 @@ public final class SourceServer implements AutoCloseable {
                 context,
                 protocol,
                 endpoint,
-                new SessionServer.Options(JournalControl.PEER_LIMIT, Source.suite(source.streams()), mtu),
+                new SessionServer.Options(JournalControl.PEER_LIMIT, Suite.DEFAULT, mtu),
                 session -> source.accept(new SessionChannel(session, context, lines)));
         server.requires(
                 "read:STREAM",

@@ -44,7 +44,7 @@ public final class Follower {
                 : request.site().first();
         checkedNs = all.env.clock().nanoTime();
         final PeerStatus entry = peer.entry();
-        // The entry of an earlier release has no identity.
+        // An entry has no identity if it is damaged, or was stored before release 0.3.0.
         final boolean continues = (entry.hasIdentity(identity.directory(), identity.key()) || !entry.isIdentified())
                 && entry.confirmed() >= start;
         first = continues ? Math.min(start, entry.first()) : start;

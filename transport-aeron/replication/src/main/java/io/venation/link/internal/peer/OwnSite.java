@@ -66,7 +66,7 @@ public final class OwnSite {
         final long end = control.written();
         long first =
                 known.isBound() && known.facts().first() <= end ? known.facts().first() : control.first();
-        for (final JournalGap gap : JournalGap.list(directory)) { // an earlier release records only these
+        for (final JournalGap gap : JournalGap.list(directory)) { // a journal without an id has only these
             first = gap.end() <= end ? Math.max(first, gap.end()) : first;
         }
         store(

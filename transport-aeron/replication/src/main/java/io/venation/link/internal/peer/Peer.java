@@ -8,7 +8,6 @@ import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
 import io.venation.link.internal.Trust;
-import io.venation.link.internal.wire.Dialect;
 import io.venation.link.internal.wire.Provenance;
 import io.venation.link.internal.wire.Report;
 import io.venation.link.internal.wire.SiteFacts;
@@ -113,16 +112,16 @@ public final class Peer {
     }
 
     /** Takes a report of this stream. */
-    public void onReport(final Report.Journal other, final Dialect dialect) throws IOException {
+    public void onReport(final Report.Journal other) throws IOException {
         if (journal == null && !entry().isIdentified()) {
             all.introduce(this, identity(other.site()));
         }
         journal = other;
         reportedMs = all.env.epochClock().time();
-        final boolean isInEpoch = meet(other.lineage(), other.site(), dialect) == Lineage.Relation.SAME;
+        final boolean isInEpoch = meet(other.lineage(), other.site()) == Lineage.Relation.SAME;
         final boolean claimsEpoch = isInEpoch && other.isOriginal();
         if (other.isFenced()) { // it acknowledges nothing in an earlier epoch
-            entry().met(dialect.version, control.state().epoch().id());
+            entry().met(control.state().epoch().id());
         }
         if (claimsEpoch && control.state().isWritable()) {
             alert(Alert.TWIN);
@@ -138,12 +137,11 @@ public final class Peer {
      *
      * @return how the peer's epoch relates to this site's.
      */
-    public Lineage.Relation meet(final Lineage lineage, final SiteFacts site, final Dialect dialect)
-            throws IOException {
+    public Lineage.Relation meet(final Lineage lineage, final SiteFacts site) throws IOException {
         final SiteState state = control.state();
         final Lineage.Relation relation = state.lineage.relationOf(lineage);
         final Role.Fence fence = new Role.Fence(lineage);
-        entry().met(dialect.version, lineage.last().id());
+        entry().met(lineage.last().id());
         if (relation == Lineage.Relation.SAME) {
             clear(Alert.CONFLICT);
         } else if (relation == Lineage.Relation.OLDER) {

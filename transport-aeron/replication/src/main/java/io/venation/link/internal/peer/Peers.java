@@ -109,9 +109,6 @@ public final class Peers {
      * its lane, and this method throws for the later one.
      */
     public void admit(final Peer peer, final FollowRequest request) {
-        if (request.process() == 0) {
-            return;
-        }
         final Identity identity = peer.identity(request.site());
         final List<Instance> same = processes.stream()
                 .filter(other -> other.identity.overlaps(identity))

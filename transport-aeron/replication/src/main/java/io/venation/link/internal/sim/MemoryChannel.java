@@ -10,7 +10,6 @@ import io.venation.codec.session.MessageHeaderEncoder;
 import io.venation.link.internal.wire.Channel;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.message.internal.Delivery;
-import io.venation.receipt.Suite;
 import io.venation.session.ControlWriter;
 import io.venation.session.PathStatus;
 import io.venation.session.Session;
@@ -287,16 +286,6 @@ final class MemoryChannel implements Channel {
     /** Returns the process at the other end, or null. */
     Program peerProgram() {
         return other == null ? null : other.program;
-    }
-
-    @Override
-    public int version() {
-        return isOpen ? io.venation.codec.link.FollowRequestEncoder.SCHEMA_VERSION : 0;
-    }
-
-    @Override
-    public Suite peerSuite() {
-        return Suite.DEFAULT;
     }
 
     @Override

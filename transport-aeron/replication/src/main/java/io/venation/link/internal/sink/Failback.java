@@ -37,7 +37,7 @@ final class Failback {
     private final FrameKernels kernels;
     private final FollowReply reply;
 
-    /** Of the source; null if it is too old to record take-overs. */
+    /** Of the source. */
     private final Lineage lineage;
 
     /** The heads before this frame are equal, or a site lacks its head. */
@@ -60,9 +60,9 @@ final class Failback {
         this.kernels = kernels;
     }
 
-    /** Returns the id of the source's epoch, or null. */
+    /** Returns the id of the source's epoch. */
     UUID epochId() {
-        return lineage == null ? null : lineage.last().id();
+        return lineage.last().id();
     }
 
     /** Returns how the source's epoch relates to all that this site knows. */
@@ -82,9 +82,6 @@ final class Failback {
 
     /** Enters the source's epoch durably, or throws. The frames of this journal are a prefix of the source's. */
     void follow() throws IOException {
-        if (lineage == null) {
-            return;
-        }
         final FrameJournal journal = stream.journal();
         final SiteState state = journal.control().state();
         final Lineage.Relation relation = relation();
@@ -94,11 +91,9 @@ final class Failback {
                             + ", which has ended, so this site acknowledges nothing for it. Follow the site that has taken the stream over. If that site is lost, choose a new directory");
         }
         requireAdmitted();
-        // An earlier release does not record each take-over, so its epochs can only seem to conflict.
-        final boolean isCertain = lane.dialect().hasEpochs()
-                && (state.role().fence() != null
-                        || state.lineage.beyond(lineage).stream()
-                                .anyMatch(epoch -> epoch.cause() != Epoch.Cause.OLD_TAKE_OVER));
+        // Epochs that a journal of release 0.1.1 has brought are incomplete, so they can only seem to conflict.
+        final boolean isCertain = state.role().fence() != null
+                || state.lineage.beyond(lineage).stream().anyMatch(epoch -> epoch.cause() != Epoch.Cause.OLD_TAKE_OVER);
         if (relation == Lineage.Relation.CONFLICT && isCertain) {
             if (!stream.mayRewind()) {
                 throw refusal(
@@ -137,21 +132,15 @@ final class Failback {
         if (!reply.streamId().equals(journal.control().header().streamId())) {
             throw refusal("it belongs to another stream", "To copy the source, choose a new directory");
         }
-        if (!lane.dialect().hasLanes()) {
-            throw refusal(
-                    "both have been written to",
-                    "Choose a new directory, or update Venation at the source to find the first frame that differs");
-        }
         low = Math.max(journal.control().first(), reply.first()) - 1;
         high = Math.min(journal.next(), reply.durable()) + 1;
 
-        likelyFork = lineage == null ? NONE : journal.control().state().lineage.fork(lineage, Epoch::sequence);
+        likelyFork = journal.control().state().lineage.fork(lineage, Epoch::sequence);
         // With an arbiter, a site also rewinds to a fork that the source has deleted, because it then restarts by
         // itself.
         final boolean needsSource = journal.control().state().members == null;
         if (likelyFork > (needsSource ? low : journal.control().first() - 1)
                 && likelyFork < Math.min(high, journal.next())
-                && lane.dialect().hasEpochs()
                 && reachesStartOfEpoch()) {
             high = likelyFork > low ? high : likelyFork + 1;
             low = likelyFork;
@@ -211,7 +200,6 @@ final class Failback {
 
     private SessionException conclude() throws IOException {
         if (!isLowEqual
-                && lane.dialect().hasEpochs()
                 && relation() == Lineage.Relation.SAME
                 && reply.durable() < stream.journal().next()) {
             return new SessionException(lane.origin() + " lacks frames that this site has" + foreignRemedy());
@@ -230,10 +218,7 @@ final class Failback {
         }
         final Lineage.Relation relation = relation();
         final long epochFork = stream.journal().control().state().lineage.fork(lineage, Epoch::sequence);
-        if (lane.dialect().hasEpochs()
-                && relation != Lineage.Relation.OLDER
-                && fork == reply.durable()
-                && fork < epochFork) {
+        if (relation != Lineage.Relation.OLDER && fork == reply.durable() && fork < epochFork) {
             return new SessionException(lane.origin() + " lacks " + framesFrom(fork)
                     + ", which this site has. If it has lost them for good, fail over to this site" + foreignRemedy());
         }
@@ -282,7 +267,6 @@ final class Failback {
         final JournalControl control = stream.journal().control();
         try (JournalRepair repair = new JournalRepair(stream.directory, control, kernels)) {
             return control.isCopy()
-                    && lane.dialect().hasEpochs()
                     && (repair.find(fork) == 0
                             || precedesOlderFile(fork, control, repair)
                             || JournalFork.list(stream.directory).stream()
@@ -300,8 +284,7 @@ final class Failback {
     /** Throws if the source skips frames, so that it has not compared those of an epoch that has ended earlier. */
     void requireNoFork() throws IOException {
         final JournalControl control = stream.journal().control();
-        final long fork =
-                lane.dialect().hasEpochs() ? control.state().lineage.fork(lineage, Epoch::sequence) : Long.MAX_VALUE;
+        final long fork = control.state().lineage.fork(lineage, Epoch::sequence);
         if (fork < stream.journal().next()
                 && control.first() < stream.journal().next()
                 && relation() != Lineage.Relation.OLDER) {

@@ -29,7 +29,6 @@ public final class Sink implements AutoCloseable {
 
     private final Environment env;
     private final Channel.Dialer dialer;
-    private final boolean isSole;
 
     /** Null if the streams are fixed. */
     private final ReportExchange.Reporter site;
@@ -56,15 +55,10 @@ public final class Sink implements AutoCloseable {
     /** Opens the journals that exist. */
     public Sink(final Environment env, final Channel.Dialer dialer, final List<SinkStream.Options> copies)
             throws IOException {
-        this(
-                env,
-                dialer,
-                null,
-                requireDistinct(copies).size() == 1,
-                copies.getFirst().log());
+        this(env, dialer, null, requireDistinct(copies).getFirst().log());
         try {
             for (final SinkStream.Options copy : copies) {
-                scrub.add(copy.directory(), add(copy, isSole)::report);
+                scrub.add(copy.directory(), add(copy, copies.size() == 1)::report);
             }
         } catch (final IOException | RuntimeException e) {
             close();
@@ -78,19 +72,9 @@ public final class Sink implements AutoCloseable {
             final Channel.Dialer dialer,
             final ReportExchange.Reporter site,
             final Consumer<String> log) {
-        this(env, dialer, site, false, log);
-    }
-
-    private Sink(
-            final Environment env,
-            final Channel.Dialer dialer,
-            final ReportExchange.Reporter site,
-            final boolean isSole,
-            final Consumer<String> log) {
         this.env = env;
         this.dialer = dialer;
         this.site = site;
-        this.isSole = isSole;
         this.log = log;
         disks = new Disks(env);
         scrub = new Scrub(env);
@@ -130,16 +114,11 @@ public final class Sink implements AutoCloseable {
 
     /** Returns why the source is not connected, or null if it is, or if the first attempt has not ended. */
     public String failure() {
-        return retry.failure().isEmpty() || lacksReports() ? null : retry.failure();
+        return retry.failure().isEmpty() ? null : retry.failure();
     }
 
     public String peer() {
         return peer;
-    }
-
-    /** Returns whether the source is connected, and too old for reports. */
-    public boolean lacksReports() {
-        return link != null && link.lacksReports();
     }
 
     /** Connects without a pause, because the source has shown that it runs. */
@@ -234,7 +213,7 @@ public final class Sink implements AutoCloseable {
 
     private int connect() {
         try {
-            link = new SinkSession(env, dialer, streams, isSole, retry, site, log);
+            link = new SinkSession(env, dialer, streams, retry, site, log);
         } catch (final IOException e) {
             retry.onFailure("the source cannot be reached: " + e.getMessage());
         }

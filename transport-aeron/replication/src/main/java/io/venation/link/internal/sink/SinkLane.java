@@ -11,7 +11,6 @@ import io.venation.codec.link.DurableEncoder;
 import io.venation.codec.link.FollowReplyDecoder;
 import io.venation.codec.link.FollowRequestEncoder;
 import io.venation.codec.link.FollowResult;
-import io.venation.codec.link.TakeOverRecordDecoder;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.frame.PrintableText;
@@ -39,7 +38,6 @@ import io.venation.link.internal.wire.Provenance;
 import io.venation.link.internal.wire.RepairExchange;
 import io.venation.link.internal.wire.SiteFacts;
 import io.venation.link.internal.wire.StallWatch;
-import io.venation.link.internal.wire.TakeOverRecords;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
@@ -79,7 +77,6 @@ final class SinkLane extends Lane {
 
     private final SinkSession sink;
     private final Environment env;
-    private final TakeOverRecords takeOvers = new TakeOverRecords();
     private final BeatDecoder beat = new BeatDecoder();
     private final BatchDecoder batch = new BatchDecoder();
     private final DurableEncoder durable = new DurableEncoder();
@@ -147,8 +144,7 @@ final class SinkLane extends Lane {
 
     /** Describes the stream and its source, for the user. */
     String origin() {
-        return (!dialect().hasLanes() ? "the only stream" : "the stream " + name) + " of "
-                + channel().peer();
+        return "the stream " + name + " of " + channel().peer();
     }
 
     /** Sends the request. The session has switched to this lane. */
@@ -242,7 +238,7 @@ final class SinkLane extends Lane {
                         beat.wrap(buffer, offset, length, version).durable());
                 sourceMessageCount = Math.max(PeerStatus.UNKNOWN, beat.messageCount());
                 if (follows()) {
-                    onWatermark(dialect().watermark(beat));
+                    onWatermark(beat.watermark());
                 }
                 heard();
                 beatTimeNs = beat.timeNs();
@@ -250,12 +246,6 @@ final class SinkLane extends Lane {
             case ConsumerPositionDecoder.TEMPLATE_ID, ConsumerCheckDecoder.TEMPLATE_ID -> {
                 if (follows()) {
                     consumers.onMessage(header, buffer, offset, source.mayPromote());
-                }
-            }
-            case TakeOverRecordDecoder.TEMPLATE_ID -> {
-                takeOvers.onMessage(new TakeOverRecordDecoder().wrap(buffer, offset, length, version));
-                if (state != State.REQUESTED) {
-                    throw new SessionException("the source has entered another epoch");
                 }
             }
             case ChainReplyDecoder.TEMPLATE_ID -> {
@@ -275,7 +265,6 @@ final class SinkLane extends Lane {
 
     private void heard() {
         if (follows()) {
-
             source.entry().streaming(true); // a source that starts on this journal marks all peers as unreachable
             announce(env.epochClock().time());
         }
@@ -315,7 +304,7 @@ final class SinkLane extends Lane {
         if (state != State.REQUESTED) {
             throw LinkProtocol.violation("second reply of the source");
         }
-        final String text = dialect().stream(message, stream.name);
+        final String text = LinkProtocol.text(message.streamLength(), message::getStream);
         name = PrintableText.of(text);
         if (message.result() == FollowResult.NO_STREAM) {
             throw noStream(name);
@@ -323,7 +312,7 @@ final class SinkLane extends Lane {
         if (!stream.name.isEmpty() && !stream.name.equals(text)) {
             throw LinkProtocol.violation("the source sends the stream " + name + ", which was not requested");
         }
-        reply = dialect().reply(message, channel(), takeOvers);
+        reply = FollowReply.of(message);
         if (journal() == null) {
             create();
         }
@@ -355,7 +344,7 @@ final class SinkLane extends Lane {
                                 sourceDurable,
                                 sourceMessageCount,
                                 env.epochClock().time());
-                source.entry().met(dialect().version, failback.epochId());
+                source.entry().met(failback.epochId());
                 source.entry().alert(Alert.OVERTAKEN);
                 stream.keptFrom = reply.next();
                 throw stream.giveUp(origin() + " no longer has the frames from "
@@ -379,10 +368,6 @@ final class SinkLane extends Lane {
         if (reply.result() != FollowResult.STREAMING) {
             throw LinkProtocol.violation("the source refuses an empty journal");
         }
-        if (!dialect().hasLanes() && !stream.name.isEmpty()) {
-            throw stream.giveUp(channel().peer()
-                    + " is an older release, which does not name its only stream. To copy that stream, omit --stream");
-        }
         if (!Suite.isByte(reply.suite())) {
             throw new SessionException(origin() + " has the unknown suite " + reply.suite() + ". Update Venation here");
         }
@@ -398,15 +383,10 @@ final class SinkLane extends Lane {
         }
         failback.follow();
         final OwnSite own = stream.peers().own;
-        if (dialect().hasEpochs()) {
-            own.follow(source, reply);
-        } else {
-            own.expect(provenance(), true); // such a source does not tell whether it is the original
-        }
+        own.follow(source, reply);
         // A repair without a proof must not change frames for which this site vouches.
-        isTrusted = dialect().hasEpochs()
-                && own.provenance().end()
-                        <= Math.max(provenance().end(), journal().control().first());
+        isTrusted = own.provenance().end()
+                <= Math.max(provenance().end(), journal().control().first());
         if (!journal().control().isContentDecided()) {
             journal().declare(reply.content());
         }
@@ -445,14 +425,11 @@ final class SinkLane extends Lane {
         final String pathText = sink.pathWatch.describe();
 
         watch = new StallWatch(source.entry(), firstSequence, sink.pathWatch.path(), stream::report);
-        source.entry().met(channel().version(), failback.epochId());
+        source.entry().met(failback.epochId());
         source.entry().alert(null);
         stream.lane = this;
         state = State.ACCEPTED;
         heard();
-        if (!dialect().hasLanes()) {
-            onContent(ContentKind.BYTES);
-        }
         sink.retry.onConnected();
         stream.retry.onConnected();
         stream.options.log().accept("connected to " + origin() + ", continuing at frame " + firstSequence + pathText);
@@ -559,7 +536,7 @@ final class SinkLane extends Lane {
 
     /** Returns whether to wait for a full run, which costs less for each frame. The frames of other lanes would wait too. */
     private boolean awaitsFullRun(final int count) {
-        if (id != SOLE || repeats != null || !hasBacklog()) {
+        if (sink.lanes.size() > 1 || repeats != null || !hasBacklog()) {
             return false;
         }
         final long nowNs = env.clock().nanoTime();

@@ -2,7 +2,6 @@ package io.venation.link.internal.sink;
 
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.wire.Channel;
-import io.venation.link.internal.wire.Lane;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.LinkSession;
 import io.venation.link.internal.wire.ReportExchange;
@@ -27,7 +26,6 @@ final class SinkSession extends LinkSession<SinkLane> {
     final Retry retry;
 
     private final Channel channel;
-    private final boolean isSole;
 
     /** Null unless the sink belongs to a site. */
     final ReportExchange reports;
@@ -56,14 +54,12 @@ final class SinkSession extends LinkSession<SinkLane> {
             final Environment env,
             final Channel.Dialer dialer,
             final List<SinkStream> streams,
-            final boolean isSole,
             final Retry retry,
             final ReportExchange.Reporter site,
             final Consumer<String> log)
             throws IOException {
         super(env);
         this.log = log;
-        this.isSole = isSole;
         this.retry = retry;
         waiting = new ArrayList<>(streams);
         reports = site == null ? null : new ReportExchange(this, site, null);
@@ -79,13 +75,6 @@ final class SinkSession extends LinkSession<SinkLane> {
         return verifiers.computeIfAbsent(suite, _ -> new FrameVerifier(env.kernels(), suite));
     }
 
-    @Override
-    public void onOpen() {
-        if (isSole) { // each version has this request, so it need not wait for the handshake
-            open(waiting.removeFirst(), Lane.SOLE);
-        }
-    }
-
     private void open(final SinkStream stream, final int id) {
         final SinkLane lane = new SinkLane(this, id, stream);
         add(lane);
@@ -98,11 +87,7 @@ final class SinkSession extends LinkSession<SinkLane> {
 
     /** Opens at most one lane, because its journal can need a force. */
     private int openNext(final long nowNs) {
-        if (!dialect().hasLanes()) {
-            throw new SessionException(
-                    channel.peer() + " is an older release, which has only one stream. Update Venation there");
-        }
-        final int id = Math.max(lastId(), Lane.SOLE) + 1;
+        final int id = lastId() + 1;
         for (int i = 0; i < waiting.size(); i++) {
             if (waiting.get(i).finalFailure() == null
                     && waiting.get(i).isAtRest()
@@ -145,11 +130,6 @@ final class SinkSession extends LinkSession<SinkLane> {
         return channel.node() == null ? channel.address() : channel.node();
     }
 
-    /** Returns whether the source has answered, and is too old for reports. */
-    boolean lacksReports() {
-        return input != null && !dialect().hasEpochs();
-    }
-
     @Override
     public SinkLane accept(final int id) {
         throw LinkProtocol.violation("lane " + id + " was not requested");
@@ -168,7 +148,7 @@ final class SinkSession extends LinkSession<SinkLane> {
     @Override
     public int onTurn() {
         if (input == null) {
-            input = new FrameInput(channel, !dialect().hasLanes());
+            input = new FrameInput(channel, false);
             beatNs = env.clock().nanoTime();
         }
         if (pingNs != 0 && tryPing(pingNs)) {

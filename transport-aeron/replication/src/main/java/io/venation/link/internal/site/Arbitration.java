@@ -158,7 +158,7 @@ public final class Arbitration implements Ownership {
         final boolean isConfirmed = answer == RecordClient.Answer.CONFIRMED;
         forEachSeat((_, seat) -> seat.store(isConfirmed, health(seat)));
         if (record != null) {
-            forEachSeat((_, seat) -> seat.askIfRowIsLost(nowNs));
+            forEachSeat((_, seat) -> seat.askIfRowIsLost());
             catalog.follow(rows.keySet(), nowNs);
             if (isOwner && client.problem().isEmpty()) {
                 forEachSeat((_, seat) -> seat.invite());

@@ -46,7 +46,7 @@ final class Canvass {
     Canvass(final SiteStream stream, final long nowNs) {
         this.stream = stream;
         startNs = nowNs;
-        stream.ask(nowNs);
+        stream.ask();
         stream.site.links.forEach(link -> link.sink().hurry());
     }
 

@@ -138,8 +138,7 @@ final class Following {
     private Site.Link afterGap(final SourceChoice choice) {
         final List<Site.Link> links = stream.site.links;
         final Site.Link best = links.stream()
-                .filter(link -> lacksNext(link)
-                        && (choice.isCandidate(link) || link.sink().lacksReports()))
+                .filter(link -> lacksNext(link) && choice.isCandidate(link))
                 .min(Comparator.comparingLong(link -> refusals.get(link).keptFrom()))
                 .orElse(null);
         if (best == null) {
@@ -213,7 +212,7 @@ final class Following {
         } else if (keptFrom < 0 || !restarts()) {
             stream.logOnce(copy.finalFailure().getMessage());
         } else {
-            stream.ask(nowNs);
+            stream.ask();
         }
         if (stream.served != null && copy.needsRewind() && stream.reportOf(followed) != null) {
             stream.served.peers.named(followed.peer()).alert(Alert.NEEDS_REWIND);

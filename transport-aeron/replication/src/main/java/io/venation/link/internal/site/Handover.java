@@ -14,12 +14,13 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /** Takes the steps of a switchover at the original: stops the writer, and grants the next epoch to the site that asks for it. */
 final class Handover {
-    /** A writer of this release stops within a second, unless a claim is open or its disk is slow. */
+    /** A writer stops within a second, unless a claim is open or its disk is slow. */
     private static final long STOP_NS = TimeUnit.SECONDS.toNanos(8);
 
     private final SiteStream stream;
@@ -92,7 +93,7 @@ final class Handover {
                 refuse(
                         asker,
                         hasPositions
-                                ? "has a writer that does not stop. It is of an earlier release, or it is suspended. End it first"
+                                ? "has a writer that does not stop. It can be suspended. End it first"
                                 : "has offsets of groups or settings that this site has not stored. Check this site's disk, and that it follows the original");
             }
             resume();
@@ -120,11 +121,9 @@ final class Handover {
                                 state.epoch().id());
     }
 
-    /** An earlier release asks no questions. */
     private boolean isRefused(final Heard asker) {
-        final long question = asker.report().inquiry().question();
         return asker.report().request().equals(refused)
-                || (question != 0 && question == refusedQuestions.getOrDefault(asker.name(), 0L));
+                || Objects.equals(asker.report().inquiry().question(), refusedQuestions.get(asker.name()));
     }
 
     private boolean accepts(final Heard asker) {

@@ -176,10 +176,10 @@ final class Seat {
     }
 
     /** Call this after {@link #observe} has got a record. A member can have taken over since its last report, before the row was lost. */
-    void askIfRowIsLost(final long nowNs) {
+    void askIfRowIsLost() {
         final boolean isLost = leads() && !isCurrent() && members().generation() > 0;
         if (isLost && !hasAsked) {
-            stream.ask(nowNs);
+            stream.ask();
             stream.wake();
         }
         hasAsked = isLost;

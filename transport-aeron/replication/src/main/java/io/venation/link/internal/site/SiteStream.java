@@ -43,7 +43,6 @@ import org.agrona.CloseHelper;
 
 /** One stream of a {@link Site}: opens or creates its journal, follows the best peer while it is a copy, and makes its report. */
 final class SiteStream implements AutoCloseable {
-
     private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long IDENTITY_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -86,7 +85,10 @@ final class SiteStream implements AutoCloseable {
 
     private boolean mayHavePlan;
     private Report report;
-    private Question question = Question.NONE;
+
+    /** Tells new reports from old ones. The site puts it into its reports, and its peers repeat it in theirs. */
+    private long question;
+
     private SiteState decided;
     private long dueNs;
 
@@ -335,14 +337,16 @@ final class SiteStream implements AutoCloseable {
     }
 
     /** Asks all peers for a new report. */
-    void ask(final long nowNs) {
-        question = new Question(UUID.randomUUID().getLeastSignificantBits(), nowNs);
+    void ask() {
+        question = UUID.randomUUID().getLeastSignificantBits();
     }
 
     /** Returns whether the last report of a connection was made after the last {@link #ask}. */
     boolean hasAnswered(final ReportExchange from) {
-        return question.isAnsweredBy(
-                from.received(name), from.dialect(), site.env.clock().nanoTime());
+        final Report report = from.received(name);
+        return report != null
+                && report.kind() != Report.Kind.UNKNOWN
+                && report.inquiry().answered().contains(question);
     }
 
     Report reportOf(final Site.Link link) {
@@ -450,7 +454,7 @@ final class SiteStream implements AutoCloseable {
         for (final Heard each : heard) {
             final Report other = each.report();
             final Peer peer = each.peer();
-            peer.onReport(other.journal(), each.via().dialect());
+            peer.onReport(other.journal());
             compareArbiters(peer, other);
             final PeerStatus entry = peer.entry();
             if (served.control.state().role() instanceof Role.Copy
@@ -540,7 +544,7 @@ final class SiteStream implements AutoCloseable {
                 succession.request(),
                 handover.refused(),
                 handover.refusal(),
-                new Report.Inquiry(question.id(), answered, fault, arbiterName()));
+                new Report.Inquiry(question, answered, fault, arbiterName()));
         if (!next.equals(report)) {
             report = next;
             site.onChange();

@@ -48,15 +48,10 @@ final class SourceChoice {
                         link -> journalOf(link).isCopy() && journalOf(link).durable() > own)
                 .thenComparing(this::mayPromote)
                 .thenComparing(link -> link.equals(present));
-        final List<Site.Link> links =
-                stream.site.links.stream().filter(isRefused.negate()).toList();
-        return links.stream()
+        return stream.site.links.stream()
+                .filter(isRefused.negate())
                 .filter(this::isCandidate)
                 .max(rank)
-                .or(() -> links.stream()
-                        .filter(link -> link.sink().lacksReports()
-                                && (state == null || state.role().isCopy()))
-                        .findFirst())
                 .orElse(null);
     }
 

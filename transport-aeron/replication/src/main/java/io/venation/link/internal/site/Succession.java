@@ -197,15 +197,7 @@ final class Succession {
         if ((phase == State.ASKING && !pending.isForced()) ? !isStalled : canvass.awaitsAnswers()) {
             return null;
         }
-        return new Obstacle(
-                stream.site.links.stream()
-                        .filter(link -> link.sink().lacksReports())
-                        .findFirst()
-                        .map(
-                                link -> link.name()
-                                        + " runs an earlier release, which cannot hand a stream over. Update Venation there, and start `venation link run`")
-                        .orElse("the original is unreachable, or no peer of this site is the original"),
-                null);
+        return new Obstacle("the original is unreachable, or no peer of this site is the original", null);
     }
 
     /** The site asks only an original that has answered, because the grant must be able to come back. */

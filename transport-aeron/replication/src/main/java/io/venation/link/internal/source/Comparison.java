@@ -21,7 +21,6 @@ import io.venation.link.internal.wire.Lane;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.RepairExchange;
 import io.venation.link.internal.wire.SiteFacts;
-import io.venation.link.internal.wire.TakeOverRecords;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.session.SessionException;
@@ -47,7 +46,6 @@ final class Comparison implements AutoCloseable {
     final Peer peer;
     final UUID epochId;
     final RepairExchange repair;
-    final TakeOverRecords takeOvers = new TakeOverRecords();
 
     private final Lane lane;
     private final JournalControl control;
@@ -114,9 +112,8 @@ final class Comparison implements AutoCloseable {
         control.requireInPlace(); // a deleted control file does not announce a new epoch
         final long next = request.next();
         final boolean isSameStream = control.header().streamId().equals(request.streamId());
-        final Lineage.Relation relation = request.lineage() != null && isSameStream
-                ? peer.meet(request.lineage(), request.site(), lane.dialect())
-                : null;
+        final Lineage.Relation relation =
+                !request.isEmpty() && isSameStream ? peer.meet(request.lineage(), request.site()) : null;
         final boolean isOwnEpoch = relation == Lineage.Relation.SAME && !control.isCopy() && !request.isOriginal();
         if (isOwnEpoch && next > control.durable()) {
             onLostFrames();
@@ -128,9 +125,7 @@ final class Comparison implements AutoCloseable {
         if (!isSameStream || next > control.durable()) {
             return differs;
         }
-        final long commonEnd = relation == null
-                ? next
-                : Math.min(next, control.state().lineage.fork(request.lineage(), Epoch::sequence));
+        final long commonEnd = Math.min(next, control.state().lineage.fork(request.lineage(), Epoch::sequence));
         final JournalGap gap = reader.nextGap(next);
         final long kept = gap != null && gap.contains(next) ? gap.end() : Math.max(next, control.first());
         final Digest head = next < control.first() ? null : reader.chainHead(next);
@@ -138,7 +133,7 @@ final class Comparison implements AutoCloseable {
         if (isSame
                 ? repair.findsBreak(firstUnconfirmed(), commonEnd)
                 : (head != null || next == kept) && repair.findsDamage(commonEnd)) {
-            repair.peer(commonEnd, lane.dialect().hasEpochs() ? peer.vouchedEnd(request.site()) : 0);
+            repair.peer(commonEnd, peer.vouchedEnd(request.site()));
             reader.close(); // it remembers the head of the damaged receipts
             reader = stream.newReader();
             return null;
@@ -191,7 +186,7 @@ final class Comparison implements AutoCloseable {
 
     void reply(final Verdict verdict) throws IOException {
         final byte[] streamName = LinkProtocol.bytes(stream.name);
-        final byte[] lineage = LinkProtocol.bytes(lane.dialect().hasEpochs() ? control.state().lineage : null);
+        final byte[] lineage = LinkProtocol.bytes(control.state().lineage);
         final byte[] site = Fields.encode(own::write);
         final long messageCount = stream.messageCount();
         lane.begin(new FollowReplyEncoder())

@@ -15,7 +15,6 @@ import io.venation.link.internal.peer.Follower;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.proof.HeadExchange;
 import io.venation.link.internal.wire.ConsumerExchange;
-import io.venation.link.internal.wire.Lane;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.PositionChecks;
 import io.venation.link.internal.wire.RepairExchange;
@@ -63,13 +62,12 @@ final class Feed {
     /** End of the frames that the sink has on disk. */
     private long sinkDurable;
 
-    /** The position that was last stored. A sink that knows epochs must first report one in this epoch. */
+    /** The position that was last stored. A sink must first report one in this epoch. */
     private long confirmedEnd = UNCONFIRMED;
 
     private boolean isBeatDue = true;
     private long beatDurable;
     private long beatBytes;
-    private long beatLineBytes;
 
     /** Registers the sink. Call {@link #end} after any later failure. */
     Feed(final SourceLane lane, final SourceSession source, final Comparison comparison, final Comparison.Verdict start)
@@ -83,7 +81,7 @@ final class Feed {
         repair = comparison.repair;
         sinkDurable = start.next();
         start.chainHead().write(sinkHead, 0);
-        isTrusted = lane.dialect().hasEpochs() && peer.mayPromote();
+        isTrusted = peer.mayPromote();
         follower = stream.peers.enter(peer, comparison.request, sinkDurable);
         stream.report("sink " + peer.name + ": connected" + source.pathWatch.describe());
         watch = new StallWatch(
@@ -99,7 +97,7 @@ final class Feed {
     /** Shows the sink as connected, after the reply. */
     void start() throws IOException {
         repair.peer(sinkDurable, isTrusted ? Long.MAX_VALUE : 0);
-        if (!lane.dialect().hasEpochs() || sinkDurable < peer.entry().confirmed()) {
+        if (sinkDurable < peer.entry().confirmed()) {
             confirm();
         }
         peer.entry().streaming(true);
@@ -161,7 +159,7 @@ final class Feed {
                     "a repair has replaced frames before " + sinkDurable + ", and the sink has the former ones");
         }
         if (confirmedEnd == UNCONFIRMED) {
-            peer.entry().met(lane.dialect().version, lane.dialect().hasEpochs() ? comparison.epochId : null);
+            peer.entry().met(comparison.epochId);
             peer.alert(null);
         }
         confirmedEnd = follower.confirm(sinkDurable, comparison.epochId);
@@ -201,10 +199,7 @@ final class Feed {
     }
 
     private int sendFrames() throws IOException {
-        if (!comparison.takeOvers.send(lane, control)
-                || !source.output().isFree()
-                || !hasFrames()
-                || repair.delays(sender.next())) {
+        if (!source.output().isFree() || !hasFrames() || repair.delays(sender.next())) {
             return 0;
         }
         final int work = sender.send(source.output(), sinkDurable);
@@ -238,10 +233,7 @@ final class Feed {
 
     void onBeat(final LineStatus line, final long roundTripNs, final long elapsedNs) throws IOException {
         comparison.requireStreamable();
-        final long lineBytes = line == null ? 0 : line.sentBytes();
-        final long ownBytes = sender.sentBytes() - beatBytes;
-        // The bytes of a sole lane can wait for seconds in Aeron's terms, so the driver's count is better.
-        final long bytes = lane.id == Lane.SOLE && line != null ? lineBytes - beatLineBytes : ownBytes;
+        final long bytes = sender.sentBytes() - beatBytes;
         peer.entry().streaming(true); // another source that starts on this journal resets it
         peer.entry()
                 .line(
@@ -258,9 +250,8 @@ final class Feed {
                 sinkDurable < control.durable() ? source.suspect(sinkDurable < sender.next()) : null,
                 source.pathWatch.path());
         beatBytes = sender.sentBytes();
-        beatLineBytes = lineBytes;
-        isBeatDue |= lane.id == Lane.SOLE || confirmedEnd == UNCONFIRMED || control.durable() != beatDurable;
-        if (lane.id != Lane.SOLE && ownBytes == 0) {
+        isBeatDue |= confirmedEnd == UNCONFIRMED || control.durable() != beatDurable;
+        if (bytes == 0) {
             sender.trim();
         }
     }

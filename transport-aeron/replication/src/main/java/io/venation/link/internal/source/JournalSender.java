@@ -87,9 +87,6 @@ final class JournalSender implements AutoCloseable {
             endAtMissing(sinkDurable);
             return 0;
         }
-        lane.dialect()
-                .requireReadable(
-                        control, comparison.stream.name); // the journal raises its format before it has a block
         if (deduplicates) {
             announce(output, count);
         }
@@ -108,11 +105,8 @@ final class JournalSender implements AutoCloseable {
         if (!lane.canSend()) {
             return false;
         }
-        lane.dialect().requireReadable(control, comparison.stream.name);
-        if (lane.dialect().hasLanes()) {
-            lane.begin(new ContentEncoder()).content(LinkProtocol.kind(control.content()));
-            lane.send();
-        }
+        lane.begin(new ContentEncoder()).content(LinkProtocol.kind(control.content()));
+        lane.send();
         repeated = deduplicates ? new RepeatedFrames(lane.stream().newReader(), control.first(), next) : null;
         hasBegun = true;
         return true;

@@ -10,7 +10,6 @@ import io.venation.link.internal.wire.Channel;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.Report;
 import io.venation.link.internal.wire.ReportExchange;
-import io.venation.receipt.Suite;
 import io.venation.session.SessionHandler;
 import io.venation.store.StoreException;
 import java.io.IOException;
@@ -102,13 +101,6 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
         listener.accept(streams);
     }
 
-    /** Returns the suite of the handshake, which an old peer takes for that of its stream. */
-    public static Suite suite(final List<SourceStream> streams) {
-        return streams.isEmpty()
-                ? Suite.DEFAULT
-                : streams.getFirst().control.header().suite();
-    }
-
     @Override
     public List<String> names() {
         return site == null ? names : site.names();
@@ -181,7 +173,7 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
                 && report.journal().streamId().equals(stream.control.header().streamId())) {
             exchanges.add(from);
             try {
-                stream.peers.named(from.peer()).onReport(report.journal(), from.dialect());
+                stream.peers.named(from.peer()).onReport(report.journal());
             } catch (final IOException e) {
                 stream.report(e);
             }

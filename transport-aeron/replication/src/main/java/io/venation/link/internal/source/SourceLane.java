@@ -81,8 +81,8 @@ final class SourceLane extends Lane {
     public void onMessage(final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset)
             throws IOException {
         if (header.templateId() == FollowRequestDecoder.TEMPLATE_ID) {
-            onFollow(dialect()
-                    .request(new FollowRequestDecoder().wrap(buffer, offset, header.blockLength(), header.version())));
+            onFollow(FollowRequest.of(
+                    new FollowRequestDecoder().wrap(buffer, offset, header.blockLength(), header.version())));
             return;
         }
         if (comparison == null) {
@@ -112,8 +112,6 @@ final class SourceLane extends Lane {
         final SourceStream stream =
                 source.choose(name, request.stream(), request.isEmpty() ? null : request.streamId());
         if (stream == null) {
-            dialect()
-                    .requireLanes("choose one of the streams " + source.access().names());
             state = State.NO_STREAM;
             decline();
             return;
@@ -122,10 +120,6 @@ final class SourceLane extends Lane {
         comparison = new Comparison(this, source.env, stream, name, request);
         state = State.COMPARING;
         stream.peers.admit(comparison.peer, request);
-        dialect().requireReadable(stream.control, stream.name);
-        if (request.isEmpty() && !stream.control.header().suite().equals(source.suite())) {
-            dialect().requireLanes("copy a stream with another suite than the first stream of the source");
-        }
         answer();
     }
 
@@ -147,7 +141,7 @@ final class SourceLane extends Lane {
 
     private int answer() throws IOException {
         comparison.requireSameJournal();
-        if (!comparison.takeOvers.send(this, comparison.stream.control) || !canSend()) {
+        if (!canSend()) {
             return 0;
         }
         final Comparison.Verdict verdict = comparison.compare();

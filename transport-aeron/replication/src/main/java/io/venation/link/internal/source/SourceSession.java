@@ -6,11 +6,9 @@ import io.venation.journal.PeerStatus;
 import io.venation.link.StallCause;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.wire.Channel;
-import io.venation.link.internal.wire.Lane;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.LinkSession;
 import io.venation.link.internal.wire.ReportExchange;
-import io.venation.receipt.Suite;
 import io.venation.session.SessionException;
 import io.venation.session.internal.FrameOutput;
 import java.io.IOException;
@@ -22,7 +20,7 @@ import org.agrona.CloseHelper;
 
 /** Serves one sink process. All its lanes share one frame stream, and so one congestion controller. One thread: that of the source. */
 final class SourceSession extends LinkSession<SourceLane> {
-    /** With several lanes, Aeron's terms hold the bytes of 1/50 s, which is longer than any sleep of this thread. */
+    /** Aeron's terms hold the bytes of 1/50 s, which is longer than any sleep of this thread. */
     private static final int QUEUES_PER_SECOND = 50;
 
     private static final int SHORTEST_QUEUE = 65_536;
@@ -92,11 +90,7 @@ final class SourceSession extends LinkSession<SourceLane> {
     void remove(final SourceStream stream) {
         for (final SourceLane lane : lanes) {
             if (!lane.isEnded && stream.equals(lane.stream())) {
-                try {
-                    fail(lane, new SessionException(stream.directory + ": is opened again"));
-                } catch (final SessionException _) {
-                    channel.close(); // a sole lane ends with its session
-                }
+                fail(lane, new SessionException(stream.directory + ": is opened again"));
             }
         }
     }
@@ -105,15 +99,10 @@ final class SourceSession extends LinkSession<SourceLane> {
         return output;
     }
 
-    /** Returns the suite of the handshake, which an old peer takes for that of its stream. */
-    Suite suite() {
-        return Source.suite(streams);
-    }
-
     @Override
     public void onOpen() {
         access = new StreamAccess(streams, reporter, env, channel.node());
-        output = new FrameOutput(channel, !dialect().hasLanes(), env.totals());
+        output = new FrameOutput(channel, false, env.totals());
 
         line = channel.line();
         beatNs = env.clock().nanoTime();
@@ -163,7 +152,7 @@ final class SourceSession extends LinkSession<SourceLane> {
         if (nowNs - beatNs >= LinkProtocol.BEAT_NS) {
             beat(nowNs);
         }
-        if (lastId() > Lane.SOLE && isMeasured()) {
+        if (isMeasured()) {
             output.queueLimit(Math.max(SHORTEST_QUEUE, line.bytesPerSecond() / QUEUES_PER_SECOND));
         }
         final int work = output.flush() + runLanes(nowNs) + (reports == null ? 0 : reports.doWork());
@@ -200,12 +189,7 @@ final class SourceSession extends LinkSession<SourceLane> {
         if (reports != null && hasNewPermissions) {
             reports.refresh();
         }
-        // A site without streams sends neither a request nor a report.
-        if (lastId() > Lane.SOLE
-                || reports != null
-                || (lastId() < Lane.SOLE && dialect().hasEpochs())) {
-            tryPing(nowNs);
-        }
+        tryPing(nowNs);
         laneBudget = Math.min(LANE_BURST, laneBudget + LANES_PER_BEAT);
         eventCount = 0;
         beatNs = nowNs;
@@ -268,11 +252,7 @@ final class SourceSession extends LinkSession<SourceLane> {
             reports.close();
         }
         super.onEnd(failure);
-        if (lastId() == Lane.SOLE) {
-            onLaneEnd(lanes.getFirst(), failure);
-        } else {
-            log.accept(event(failure));
-        }
+        log.accept(event(failure));
     }
 
     private String event(final SessionException failure) {

@@ -1,7 +1,6 @@
 package io.venation.link.internal.wire;
 
 import io.venation.aeron.LineStatus;
-import io.venation.receipt.Suite;
 import io.venation.session.PathStatus;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
@@ -38,10 +37,6 @@ public interface Channel extends FrameStream {
     String address();
 
     String node();
-
-    int version();
-
-    Suite peerSuite();
 
     PathStatus path();
 

@@ -120,8 +120,7 @@ public final class ConsumerExchange implements AutoCloseable {
         } catch (final IOException _) {
             throw LinkProtocol.violation("the position of a consumer is malformed");
         }
-        final boolean isFromOriginal = position.origin().isFromOriginal()
-                || (sender != Sender.SINK && !lane.dialect().hasIdentities());
+        final boolean isFromOriginal = position.origin().isFromOriginal();
         if ((isPermitted || (sender != Sender.SINK && isFromOriginal))
                 && position.epochId().equals(control.state().epoch().id())
                 && (sender != Sender.SINK || !position.equals(sent.get(name)))
@@ -134,8 +133,8 @@ public final class ConsumerExchange implements AutoCloseable {
         }
     }
 
-    private boolean isExchanged(final String name) {
-        return Consumers.isName(name) || (lane.dialect().hasIdentities() && Consumers.isReserved(name));
+    private static boolean isExchanged(final String name) {
+        return Consumers.isName(name) || Consumers.isReserved(name);
     }
 
     private void onCheck(final long ticket) {
@@ -184,28 +183,21 @@ public final class ConsumerExchange implements AutoCloseable {
             triedTicket = takenTicket;
             mustRead |= takenTicket != readyTicket;
         }
-        if (lane.dialect().hasEpochs()) {
-            readChanges();
-            requestStore();
-            reportFailure();
-        }
-        if (checks != null && !(mustRead && lane.dialect().hasEpochs())) {
+        readChanges();
+        requestStore();
+        reportFailure();
+        if (checks != null && !mustRead) {
             readyTicket = takenTicket;
         }
     }
 
-    /** An earlier release returns no check. It must not stop the commits, and the status warns of it. */
     private int sendCheck() {
-        final long ticket = readyTicket;
-        if (!lane.dialect().hasIdentities()) {
-            sink.confirmed = ticket;
-        } else if (lane.canSend()) {
-            lane.begin(new ConsumerCheckEncoder()).ticket(ticket);
-            lane.send();
-        } else {
+        if (!lane.canSend()) {
             return 0;
         }
-        sentTicket = ticket;
+        sentTicket = readyTicket;
+        lane.begin(new ConsumerCheckEncoder()).ticket(sentTicket);
+        lane.send();
         return 1;
     }
 
@@ -217,7 +209,7 @@ public final class ConsumerExchange implements AutoCloseable {
         readChanges = changes;
         mustRead = false;
         try {
-            final List<String> names = Consumers.names(lane.directory(), this::isExchanged);
+            final List<String> names = Consumers.names(lane.directory(), ConsumerExchange::isExchanged);
             sent.keySet().retainAll(Set.copyOf(names));
             names.forEach(this::read);
         } catch (final IOException e) {
@@ -232,10 +224,7 @@ public final class ConsumerExchange implements AutoCloseable {
             final SharedPosition position = stored == null || control.isCopy() ? stored : stored.via(true, true);
             if (position == null) {
                 sent.remove(name); // the peer's next position heals the file
-            } else if (!position.equals(sent.get(name))
-                    && (position.origin().isPermitted()
-                            || sender == Sender.SINK
-                            || lane.dialect().hasIdentities())) {
+            } else if (!position.equals(sent.get(name))) {
                 unsent.put(name, position);
             }
         } catch (final IOException e) {

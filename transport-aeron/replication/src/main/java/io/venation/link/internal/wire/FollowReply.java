@@ -1,16 +1,15 @@
 package io.venation.link.internal.wire;
 
+import io.venation.codec.link.BooleanType;
+import io.venation.codec.link.FollowReplyDecoder;
 import io.venation.codec.link.FollowResult;
+import io.venation.journal.PeerStatus;
 import io.venation.journal.StreamContent;
 import io.venation.journal.internal.Lineage;
 import io.venation.receipt.Digest;
 import java.util.UUID;
 
-/**
- * The answer of a source. {@code link.xml} describes the fields.
- *
- * @param lineage null if the source is too old to record take-overs.
- */
+/** The answer of a source. {@code link.xml} describes the fields. */
 public record FollowReply(
         FollowResult result,
         Lineage lineage,
@@ -24,4 +23,22 @@ public record FollowReply(
         Digest chainHead,
         long durable,
         long messageCount,
-        boolean isOriginal) {}
+        boolean isOriginal) {
+    /** Decodes a reply. The caller has read the name of the stream, which precedes the lineage. */
+    public static FollowReply of(final FollowReplyDecoder message) {
+        return new FollowReply(
+                message.result(),
+                LinkProtocol.decode(message.lineageLength(), message::getLineage, Lineage::read),
+                LinkProtocol.decode(message.siteLength(), message::getSite, SiteFacts::read),
+                LinkProtocol.id(message::getStreamId),
+                message.suite(),
+                (int) message.segmentFrames(),
+                LinkProtocol.content(message.content()),
+                LinkProtocol.position(message.first()),
+                LinkProtocol.position(message.next()),
+                LinkProtocol.digest(message::getChainHead),
+                LinkProtocol.position(message.durable()),
+                Math.max(PeerStatus.UNKNOWN, message.messageCount()),
+                message.isOriginal() == BooleanType.T);
+    }
+}

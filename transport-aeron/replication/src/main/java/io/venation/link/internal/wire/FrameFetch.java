@@ -44,7 +44,7 @@ public final class FrameFetch {
 
     /** Requests the next frames, unless the connection is busy. The receiver must verify them. It gets none if the peer lacks them. */
     public void tryRequest(final String stream, final JournalControl.Position start, final Consumer<byte[]> onFrames) {
-        if (receiver == null && link.dialect().hasIdentities()) {
+        if (receiver == null) {
             receiver = onFrames;
             request = encoder -> {
                 final byte[] name = LinkProtocol.bytes(stream);

@@ -15,9 +15,6 @@ import org.agrona.sbe.MessageEncoderFlyweight;
  * <p>One thread: that of the session.
  */
 public abstract class Lane {
-    /** The lane of a sink that copies one stream. It ends together with its session. */
-    public static final int SOLE = 0;
-
     public final int id;
     private final LinkSession<?> link;
 
@@ -35,10 +32,6 @@ public abstract class Lane {
 
     public final Channel channel() {
         return link.channel();
-    }
-
-    public final Dialect dialect() {
-        return link.dialect();
     }
 
     /** Returns whether {@link #begin} may follow. Call it only if a message is due, because it can send a LaneSwitch. */

@@ -44,9 +44,6 @@ public final class LinkProtocol {
     /** Most streams of one source or sink. */
     public static final int STREAM_LIMIT = 1_024;
 
-    /** A source sends only this many of its latest take-over records. */
-    public static final int TAKE_OVER_LIMIT = 256;
-
     /** Most bytes of a stream's name, and of a text for the user. */
     public static final int TEXT_LIMIT = 1_024;
 
@@ -55,7 +52,7 @@ public final class LinkProtocol {
     private static Protocol protocol(final String command) {
         return new Protocol(
                 FollowRequestEncoder.SCHEMA_ID,
-                1,
+                FollowRequestEncoder.SCHEMA_VERSION,
                 FollowRequestEncoder.SCHEMA_VERSION,
                 Protocol.Frames.TO_CLIENT,
                 "sink",
@@ -108,11 +105,11 @@ public final class LinkProtocol {
         T read(DataInputStream in) throws IOException;
     }
 
-    /** Decodes a field from the peer. Returns a default if the field is empty. */
-    static <T> T decode(final int length, final ControlText.Getter field, final Decoder<T> decoder, final T absent) {
+    /** Decodes a field from the peer. */
+    static <T> T decode(final int length, final ControlText.Getter field, final Decoder<T> decoder) {
         final byte[] bytes = ControlText.bytes(length, ControlWriter.MESSAGE_LIMIT, field);
         try {
-            return length == 0 ? absent : decoder.read(Fields.decoder(bytes));
+            return decoder.read(Fields.decoder(bytes));
         } catch (final IOException e) {
             throw violation("the description of a journal is malformed: " + e.getMessage());
         }

@@ -55,9 +55,11 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
     private final PingEncoder pingEncoder = new PingEncoder();
     private final PingDecoder pingDecoder = new PingDecoder();
 
-    private int sendingId = Lane.SOLE;
-    private int receivingId = Lane.SOLE;
-    private int lastId = -1;
+    // lanes count from 1
+    private int sendingId;
+    private int receivingId;
+    private int lastId;
+
     private int firstIndex;
     private int turnIndex;
     private int scanIndex;
@@ -85,17 +87,13 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
     /** Logs a change of the network path. */
     public abstract void onPathChange(String event);
 
-    public final Dialect dialect() {
-        return Dialect.of(channel().version());
-    }
-
     /** Returns the worker that stores the shared positions of all lanes. */
     Worker storer() {
         storer = storer == null ? env.workers().apply("link-consumers") : storer;
         return storer;
     }
 
-    /** Returns the id of the latest lane, or -1. */
+    /** Returns the id of the latest lane, or 0. */
     public final int lastId() {
         return lastId;
     }
@@ -153,15 +151,12 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
     public final void onMessage(final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset) {
         channel().progressed();
         pathWatch.onHeard();
-        if (!dialect().knows(header.templateId())) {
-            throw LinkProtocol.unknown(header);
-        }
         switch (header.templateId()) {
             case LaneSwitchDecoder.TEMPLATE_ID -> {
                 receivingId = switchDecoder
                         .wrap(buffer, offset, header.blockLength(), header.version())
                         .lane();
-                if (receivingId <= Lane.SOLE || lastId == Lane.SOLE) {
+                if (receivingId < 1) {
                     throw LinkProtocol.violation("lane " + receivingId + " is out of range");
                 }
             }
@@ -184,6 +179,9 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
     }
 
     private void deliver(final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset) {
+        if (receivingId == 0) {
+            throw LinkProtocol.violation("message of kind " + header.templateId() + " outside all lanes");
+        }
         if (receivingId > lastId) {
             add(accept(receivingId));
         }
@@ -216,7 +214,7 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
         final SessionException failure = error instanceof final SessionException own
                 ? own
                 : new SessionException(FileErrors.describe(lane.directory(), error), error);
-        if (lane.id == Lane.SOLE || failure.code() == FailureCode.PROTOCOL_VIOLATION) {
+        if (failure.code() == FailureCode.PROTOCOL_VIOLATION) {
             throw failure;
         }
         openLanes.remove(lane.id);

@@ -122,7 +122,7 @@ public record Report(
     }
 
     @SuppressWarnings("EnumOrdinal") // the order is part of the protocol
-    void write(final DataOutput out, final Dialect dialect) throws IOException {
+    void write(final DataOutput out) throws IOException {
         out.writeUTF(site);
         out.writeByte(kind.ordinal());
         out.writeBoolean(rewinds);
@@ -136,11 +136,9 @@ public record Report(
             if (Fields.writePresence(out, journal.grant())) {
                 journal.grant().write(out);
             }
-            if (dialect.hasIdentities()) {
-                out.writeLong(journal.first());
-                out.write(journal.chainHead().toBytes());
-                journal.site().write(out);
-            }
+            out.writeLong(journal.first());
+            out.write(journal.chainHead().toBytes());
+            journal.site().write(out);
         }
         for (final UUID id : Arrays.asList(request, refused)) {
             if (Fields.writePresence(out, id)) {
@@ -148,13 +146,11 @@ public record Report(
             }
         }
         out.writeUTF(refusal);
-        if (dialect.hasIdentities()) {
-            inquiry.write(out);
-        }
+        inquiry.write(out);
     }
 
     @SuppressWarnings("EnumOrdinal") // the order is part of the protocol
-    static Report read(final DataInput in, final Dialect dialect) throws IOException {
+    static Report read(final DataInput in) throws IOException {
         final String site = in.readUTF();
         final Kind kind = Kind.values()[Math.min(in.readUnsignedByte(), Kind.UNKNOWN.ordinal())];
         final boolean rewinds = in.readBoolean();
@@ -168,9 +164,9 @@ public record Report(
                         Fields.readCount(in, Fields.SEQUENCE_LIMIT),
                         Math.max(PeerStatus.UNKNOWN, in.readLong()),
                         in.readBoolean() ? Epoch.read(in) : null,
-                        dialect.hasIdentities() ? Fields.readCount(in, Fields.SEQUENCE_LIMIT) : 0,
-                        dialect.hasIdentities() ? Fields.readDigest(in) : SegmentHeader.NO_HEAD,
-                        dialect.hasIdentities() ? SiteFacts.read(in) : SiteFacts.UNKNOWN);
+                        Fields.readCount(in, Fields.SEQUENCE_LIMIT),
+                        Fields.readDigest(in),
+                        SiteFacts.read(in));
         return new Report(
                 site,
                 kind,
@@ -179,6 +175,6 @@ public record Report(
                 in.readBoolean() ? Fields.readId(in) : null,
                 in.readBoolean() ? Fields.readId(in) : null,
                 PrintableText.of(in.readUTF()),
-                dialect.hasIdentities() ? Inquiry.read(in) : Inquiry.NONE);
+                Inquiry.read(in));
     }
 }

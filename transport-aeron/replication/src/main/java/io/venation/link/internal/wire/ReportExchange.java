@@ -63,10 +63,6 @@ public final class ReportExchange {
         fetch = new FrameFetch(link, reporter);
     }
 
-    public Dialect dialect() {
-        return link.dialect();
-    }
-
     /** Returns whether the peer has opened the connection. Only then can it follow this site. */
     public boolean isInbound() {
         return mayRead != null;
@@ -96,10 +92,8 @@ public final class ReportExchange {
         final String stream = LinkProtocol.text(message.streamLength(), message::getStream);
         final Report report;
         try {
-            report = Report.read(
-                    Fields.decoder(
-                            ControlText.bytes(message.reportLength(), ControlWriter.MESSAGE_LIMIT, message::getReport)),
-                    dialect());
+            report = Report.read(Fields.decoder(
+                    ControlText.bytes(message.reportLength(), ControlWriter.MESSAGE_LIMIT, message::getReport)));
         } catch (final IOException e) {
             throw LinkProtocol.violation("a report is malformed: " + e.getMessage());
         }
@@ -115,7 +109,7 @@ public final class ReportExchange {
             refresh();
         }
         peer = peer.isEmpty() ? link.channel().address() : peer;
-        isSelf = dialect().hasIdentities() && message.process() == link.env.processId();
+        isSelf = message.process() == link.env.processId();
         if (!isSelf && (mayRead == null || mayRead.test(stream))) {
             received.put(stream, report);
             reporter.onReport(this, stream, report);
@@ -131,7 +125,7 @@ public final class ReportExchange {
     /** Sends the changed reports, and returns the work done. */
     public int doWork() {
         final long version = reporter.version();
-        if (version == sentVersion || !dialect().hasEpochs()) {
+        if (version == sentVersion) {
             return fetch.doWork();
         }
         if (mayRead == null) {
@@ -147,7 +141,7 @@ public final class ReportExchange {
                     return work;
                 }
                 final byte[] stream = LinkProtocol.bytes(last.getKey());
-                final byte[] bytes = Fields.encode(out -> report.write(out, dialect()));
+                final byte[] bytes = Fields.encode(report::write);
                 link.channel()
                         .begin(new SiteReportEncoder())
                         .process(link.env.processId())

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public record SiteFacts(UUID id, List<Long> ancestors, long first, Provenance provenance) {
     public static final UUID NO_ID = new UUID(0, 0);
 
-    /** What is assumed of an earlier release. */
+    /** The facts of a directory without an id. */
     public static final SiteFacts UNKNOWN = new SiteFacts(NO_ID, List.of(), 0, Provenance.ALL);
 
     private static final int ANCESTOR_LIMIT = 16;

@@ -16,7 +16,6 @@ import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Role;
 import io.venation.link.StreamStatus;
-import io.venation.link.internal.wire.Dialect;
 import io.venation.metrics.Metric;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -48,7 +47,7 @@ final class LinkStatusTest {
 
     private static PeerStatus meet(final JournalControl control, final String name) {
         final PeerStatus peer = control.peer(name);
-        peer.met(Dialect.IDENTITIES.version, control.state().epoch().id());
+        peer.met(control.state().epoch().id());
         return peer;
     }
 
@@ -59,8 +58,7 @@ final class LinkStatusTest {
         try (JournalControl control = JournalControl.open(site.directory())) {
             meet(control, "slow").durable(1, System.currentTimeMillis());
             meet(control, "rival").alert(Alert.CONFLICT);
-            control.peer("old").met(2, null);
-            control.peer("old").durable(control.durable(), System.currentTimeMillis());
+            meet(control, "current").durable(control.durable(), System.currentTimeMillis());
             control.add(Gauge.UNREPLICATED_DELETED, 7);
             control.add(Gauge.UNREAD_DELETED, 8);
         }
@@ -72,16 +70,14 @@ final class LinkStatusTest {
                         "site .*",
                         "slow +unreachable +1 +3 messages in \\d frames?, \\d+ m?s .*",
                         "rival +unreachable +0 +4 messages in .*",
-                        "old .* 0 frames .*",
+                        "current .* 0 frames .*",
                         "consumer .*",
                         "app \\(shared\\) +0 +4 messages, .*",
-                        "warning: rival has another original than this site.*",
-                        "warning: old runs an earlier release.*"),
+                        "warning: rival has another original than this site.*"),
                 site.out("status").lines().toList());
         final Map<String, Object> status = site.status();
         assertEquals(7, StatusJson.sum(status, Metric.LINK_LAG_MESSAGES));
         assertEquals(1, StatusJson.sum(status, Metric.LINK_PEER_ALERT));
-        assertEquals(1, StatusJson.sum(status, Metric.LINK_PEER_OUTDATED));
         assertEquals(7, StatusJson.sum(status, Metric.LINK_UNREPLICATED_DELETED_TOTAL));
         assertEquals(8, StatusJson.sum(status, Metric.LINK_UNREAD_DELETED_TOTAL));
     }

@@ -12,7 +12,6 @@ import io.venation.cli.internal.text.TopScreen;
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
 import io.venation.link.Acknowledgement;
-import io.venation.link.internal.wire.Dialect;
 import io.venation.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,7 +47,7 @@ final class StalledLinkCommandTest {
 
     private PeerStatus connect(final String name, final long durable) {
         final PeerStatus peer = control.peer(name);
-        peer.met(Dialect.IDENTITIES.version, control.state().epoch().id());
+        peer.met(control.state().epoch().id());
         peer.durable(durable, System.currentTimeMillis());
         peer.streaming(true);
         return peer;
