@@ -1,62 +1,57 @@
 package io.venation.security;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import java.io.ByteArrayInputStream;
-import java.nio.ByteBuffer;
+import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.util.HexFormat;
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.DERBitString;
+import org.bouncycastle.asn1.DERGeneralizedTime;
+import org.bouncycastle.asn1.DERUTCTime;
+import org.bouncycastle.asn1.DERUTF8String;
+import org.bouncycastle.asn1.x500.RDN;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.Certificate;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x509.TBSCertificate;
+import org.bouncycastle.asn1.x509.Time;
+import org.bouncycastle.asn1.x509.V1TBSCertificateGenerator;
 
 /**
- * Makes the X.509 certificates that TLS needs, because the JDK has no public class for this. All parts have a fixed
- * length (RFC 5280, version 1, and RFC 8410):
- *
- * <pre>
- *   offset  length
- *        0       4  start of the certificate
- *        4     255  signed contents: 13 bytes, issuer 82, dates 34, subject 82, key 44
- *      259      10  algorithm and start of the signature
- *      269      64  Ed25519 signature of the contents
- * </pre>
- *
- * <p>The names are node ids. The JDK uses them to put the certificates of a key file in order.
+ * Makes the X.509 certificates that TLS needs (RFC 5280, version 1, and RFC 8410), because the JDK has no public class
+ * for this. The names are node ids. The JDK uses them to put the certificates of a key file in order.
  */
 final class NodeCertificate {
-    private static final String ED25519 = "300506032b6570";
-    private static final byte[] START = HexFormat.of().parseHex("30820149" + "3081fc" + "020101" + ED25519);
-    private static final byte[] NAME = HexFormat.of().parseHex("3050" + "314e" + "304c" + "0603550403" + "0c45");
-    /** From 1970 to the end of 9999, which means that the certificate does not expire. */
-    private static final byte[] DATES =
-            HexFormat.of().parseHex("3020" + "170d3730303130313030303030305a" + "180f39393939313233313233353935395a");
-
-    private static final byte[] SIGNATURE = HexFormat.of().parseHex(ED25519 + "034100");
-    private static final int CONTENTS_OFFSET = 4;
-    private static final int CONTENTS_LENGTH = 255;
-    private static final int LENGTH = 333;
-
     private NodeCertificate() {}
 
     /** Returns the certificate of a key, which the same or another node signs. */
     static X509Certificate make(final PublicKey key, final PublicKey issuer, final PrivateKey issuerKey)
-            throws GeneralSecurityException {
-        final ByteBuffer certificate = ByteBuffer.allocate(LENGTH)
-                .put(START)
-                .put(NAME)
-                .put(NodeId.of(issuer).toString().getBytes(US_ASCII))
-                .put(DATES)
-                .put(NAME)
-                .put(NodeId.of(key).toString().getBytes(US_ASCII))
-                .put(key.getEncoded());
-        final Signature signature = Signature.getInstance("Ed25519");
+            throws GeneralSecurityException, IOException {
+        final SubjectPublicKeyInfo keyInfo = SubjectPublicKeyInfo.getInstance(key.getEncoded());
+        final V1TBSCertificateGenerator fields = new V1TBSCertificateGenerator();
+        fields.setSerialNumber(new ASN1Integer(1));
+        fields.setSignature(keyInfo.getAlgorithm()); // Ed25519 has one identifier for keys and signatures
+        fields.setIssuer(name(issuer));
+        fields.setStartDate(new Time(new DERUTCTime("700101000000Z")));
+        fields.setEndDate(new Time(new DERGeneralizedTime("99991231235959Z"))); // means that it does not expire
+        fields.setSubject(name(key));
+        fields.setSubjectPublicKeyInfo(keyInfo);
+        final TBSCertificate contents = fields.generateTBSCertificate();
+        final Signature signature = Signature.getInstance(NodeKey.ALGORITHM);
         signature.initSign(issuerKey);
-        signature.update(certificate.array(), CONTENTS_OFFSET, CONTENTS_LENGTH);
-        certificate.put(SIGNATURE).put(signature.sign());
+        signature.update(contents.getEncoded());
+        final Certificate certificate =
+                new Certificate(contents, keyInfo.getAlgorithm(), new DERBitString(signature.sign()));
         return (X509Certificate) CertificateFactory.getInstance("X.509")
-                .generateCertificate(new ByteArrayInputStream(certificate.array()));
+                .generateCertificate(new ByteArrayInputStream(certificate.getEncoded()));
+    }
+
+    private static X500Name name(final PublicKey key) {
+        return new X500Name(new RDN[] {new RDN(BCStyle.CN, new DERUTF8String(NodeId.of(key).toString()))});
     }
 }

@@ -4,8 +4,8 @@ import io.venation.hashing.Blake3;
 import io.venation.receipt.Digest;
 import java.security.PublicKey;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Locale;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
@@ -26,8 +26,8 @@ public final class NodeId {
     private static final int CHECK_LENGTH = 3;
     private static final int DIGIT_COUNT = (LENGTH + CHECK_LENGTH) * Byte.SIZE / DIGIT_BITS;
 
-    /** DER of a SubjectPublicKeyInfo before the 32 bytes of an Ed25519 key (RFC 8410). */
-    private static final byte[] ED25519_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
+    /** Identifies the algorithm of a key (RFC 8410). */
+    private static final String ED25519_OID = "1.3.101.112";
 
     /** Shared, because each hasher has buffers for long inputs. */
     private static final Blake3 HASHER = Blake3.hasher();
@@ -77,12 +77,12 @@ public final class NodeId {
     }
 
     static byte[] bytes(final PublicKey key) {
-        final byte[] encoded = key.getEncoded();
-        final int start = ED25519_PREFIX.length;
-        if (encoded.length != start + KEY_LENGTH || !Arrays.equals(encoded, 0, start, ED25519_PREFIX, 0, start)) {
+        final SubjectPublicKeyInfo info = SubjectPublicKeyInfo.getInstance(key.getEncoded());
+        final byte[] bytes = info.getPublicKeyData().getBytes();
+        if (!info.getAlgorithm().getAlgorithm().getId().equals(ED25519_OID) || bytes.length != KEY_LENGTH) {
             throw new IllegalArgumentException("algorithm=" + key.getAlgorithm() + ": must be Ed25519");
         }
-        return Arrays.copyOfRange(encoded, start, encoded.length);
+        return bytes;
     }
 
     /**
