@@ -125,7 +125,6 @@ public final class HashCommand implements VenationCommand {
                 "--suite sha3 cannot be combined with --keyed, --derive-key or --length");
         refuse(length != null && length < 0, "--length=" + length + ": must be at least 0");
         refuse(threads < 0, "--num-threads=" + threads + ": must be at least 0");
-        refuse(context != null && !RawText.isWellFormed(context), "the CONTEXT of --derive-key must be UTF-8");
     }
 
     private void refuse(final boolean condition, final String message) {
@@ -173,7 +172,7 @@ public final class HashCommand implements VenationCommand {
         try {
             digest = hash(hasher, name, console);
         } catch (final IOException e) {
-            console.error(RawText.wellFormed(name) + ": " + format.reason(e));
+            console.error(name + ": " + format.reason(e));
             return false;
         }
         final long outputLength = length == null ? Blake3.HASH_LENGTH : length;
@@ -191,7 +190,7 @@ public final class HashCommand implements VenationCommand {
             return format.check(
                     name, lines, quiet, file -> hash(hasher, file, console).sum(), console);
         } catch (final IOException e) {
-            throw new CommandFailure(RawText.wellFormed(name) + ": " + format.reason(e), e);
+            throw new CommandFailure(name + ": " + format.reason(e), e);
         }
     }
 

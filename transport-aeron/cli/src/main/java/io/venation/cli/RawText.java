@@ -9,13 +9,12 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
-import java.nio.charset.CodingErrorAction;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Converts between arbitrary bytes and text without loss. Bytes are decoded as UTF-8. Each invalid byte 80..FF becomes
- * a character U+DC80..U+DCFF, as in Python's PEP 383. The locale has no effect. Any thread.
+ * Carries stored bytes, such as the names in a file tree, through text to the output without loss. Bytes are decoded as
+ * UTF-8. Each invalid byte 80..FF becomes a character U+DC80..U+DCFF, as in Python's PEP 383. Any thread.
  */
 public final class RawText {
     private static final Path WORKING_DIRECTORY_LINK = Path.of("/proc/self/cwd");
@@ -29,27 +28,13 @@ public final class RawText {
      * @return text from which {@link #encode} makes the same bytes again.
      */
     public static String decode(final byte[] bytes) {
-        return decode(bytes, true);
-    }
-
-    private static String decode(final byte[] bytes, final boolean isCarrying) {
-        final CharsetDecoder decoder = UTF_8.newDecoder()
-                .onMalformedInput(CodingErrorAction.REPORT)
-                .onUnmappableCharacter(CodingErrorAction.REPORT);
+        final CharsetDecoder decoder = UTF_8.newDecoder();
         final ByteBuffer input = ByteBuffer.wrap(bytes);
         final CharBuffer text = CharBuffer.allocate(bytes.length);
         CoderResult result = decoder.decode(input, text, true);
         while (result.isError()) {
-            final boolean isSurrogate = input.get(input.position()) == (byte) 0xED
-                    && result.length() > 1
-                    && (input.get(input.position() + 1) & 0xFF) >= 0xA0;
             for (int i = 0; i < result.length(); i++) {
-                final int b = input.get() & 0xFF;
-                if (isCarrying) {
-                    text.put((char) (0xDC00 | b));
-                } else if (i == 0 || isSurrogate) {
-                    text.put('\uFFFD');
-                }
+                text.put((char) (0xDC00 | (input.get() & 0xFF)));
             }
             result = decoder.decode(input, text, true);
         }
@@ -78,14 +63,13 @@ public final class RawText {
     }
 
     /**
-     * Replaces invalid UTF-8 with U+FFFD, one for each maximal part of a character (Unicode 3.9). An encoded surrogate
-     * therefore becomes three U+FFFD; the JDK's decoder would produce one.
+     * Replaces invalid UTF-8 with U+FFFD.
      *
      * @param text from {@link #decode}, or any text.
      * @return well-formed text.
      */
     public static String wellFormed(final String text) {
-        return decode(encode(text), false);
+        return new String(encode(text), UTF_8);
     }
 
     /**

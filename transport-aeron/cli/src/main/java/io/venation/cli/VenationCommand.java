@@ -8,7 +8,6 @@ import java.util.concurrent.Callable;
  *
  * <p>{@code call()} returns 0 if the work is done, and 1 if it failed and the command has already printed the reason.
  * It throws {@link CommandFailure} for other failures, and picocli's {@code ParameterException} for a usage error. It
- * prints through {@link Console#of}. Parameters of type {@link java.nio.file.Path} and {@link String} keep the bytes of
- * the command line, see {@link RawText}.
+ * prints through {@link Console#of}.
  */
 public interface VenationCommand extends Callable<Integer> {}

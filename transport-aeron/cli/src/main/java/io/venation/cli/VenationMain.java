@@ -2,7 +2,6 @@ package io.venation.cli;
 
 import io.venation.cli.internal.option.ConfigFile;
 import io.venation.cli.internal.option.PathArgument;
-import io.venation.cli.internal.process.ArgumentText;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.OsError;
 import io.venation.hashing.Kernels;
@@ -64,6 +63,7 @@ public final class VenationMain implements Runnable {
     /** The work is done, except for the entries that the command has listed. */
     public static final int EXIT_INCOMPLETE = 3;
 
+    private static final String REPLACEMENT = "\uFFFD";
     private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
 
     /** Settings of the logger, slf4j-simple. {@code --verbose} lowers the level. */
@@ -104,7 +104,7 @@ public final class VenationMain implements Runnable {
      */
     public static void main(final String[] args) {
         LOGGING.forEach(System.getProperties()::putIfAbsent);
-        System.exit(run(ArgumentText.of(args), Console.ofProcess()));
+        System.exit(run(args, Console.ofProcess()));
     }
 
     /**
@@ -121,7 +121,7 @@ public final class VenationMain implements Runnable {
     /**
      * Runs a command.
      *
-     * @param args    the command line as {@link RawText}.
+     * @param args    the command line.
      * @param console standard input, output and error of the command.
      * @return the exit code.
      */
@@ -213,11 +213,29 @@ public final class VenationMain implements Runnable {
     private int execute(final CommandLine commandLine, final String[] args) throws Exception {
         final String[] expanded;
         try {
+            requireUtf8(commandLine, args);
             expanded = ConfigFile.expand(commandLine, args);
         } catch (final ParameterException e) {
             return commandLine.getParameterExceptionHandler().handleParseException(e, args);
         }
         return commandLine.execute(expanded);
+    }
+
+    /** The JVM replaces the bytes that it cannot decode with U+FFFD. Such a text would name another file. */
+    private static void requireUtf8(final CommandLine commandLine, final String[] args) {
+        for (final String argument : args) {
+            if (argument.contains(REPLACEMENT)) {
+                throw new ParameterException(
+                        commandLine,
+                        argument + ": is not valid UTF-8. If it names a file, rename the file, or give its directory");
+            }
+        }
+        final String directory = System.getProperty("user.dir"); // the JVM resolves relative paths against this text
+        if (directory.contains(REPLACEMENT)) {
+            throw new ParameterException(
+                    commandLine,
+                    directory + ": the name of the working directory is not valid UTF-8. Change to another directory");
+        }
     }
 
     /**

@@ -31,9 +31,9 @@ class ForeignNamesTest {
     void fill() throws IOException {
         store = folder.resolve("store").toString();
         tree = Files.createDirectory(folder.resolve("tree"));
-        Files.createSymbolicLink(tree.resolve("link"), RawText.path("/" + CONTROLS));
+        Files.createSymbolicLink(tree.resolve("link"), Path.of("/" + CONTROLS));
         assertLines(2, "snapshot", "create", "--store", store, BIDIRECTIONAL, tree.toString());
-        Files.createDirectory(tree.resolve(RawText.path(tree + "/" + CONTROLS)));
+        Files.createDirectory(tree.resolve(Path.of(tree + "/" + CONTROLS)));
         root = assertLines(2, "store", "put", "--store", store, tree.toString()).getLast();
         assertLines(2, "snapshot", "create", "--store", store, BIDIRECTIONAL + "2", "--root", root);
     }

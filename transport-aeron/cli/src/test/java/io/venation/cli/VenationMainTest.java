@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Command;
 
 class VenationMainTest {
@@ -81,6 +82,25 @@ class VenationMainTest {
             assertEquals("", run.out(), message);
             assertTrue(run.err().matches("venation: [^\n]* \\(see 'venation[a-z -]* --help'\\)\n"), message);
         }
+    }
+
+    /** The JVM decodes the name FF as that of the file that exists. */
+    @Test
+    void shouldRefuseAnArgumentThatIsNotUtf8(@TempDir final Path folder) throws Exception {
+        Files.writeString(folder.resolve("\uFFFD"), "another file");
+        final List<String> shell = List.of("sh", "-c", "exec \"$@\" \"$0/$(printf '\\377')\"", folder.toString());
+        final CommandRun run = Forked.run(shell, Map.of(), "hash");
+        assertEquals(2, run.exitCode(), run::toString);
+        assertEquals("", run.out());
+        assertTrue(run.err().contains(": is not valid UTF-8. If it names a file, rename"), run::toString);
+    }
+
+    @Test
+    void shouldRefuseAWorkingDirectoryThatIsNotUtf8(@TempDir final Path folder) throws Exception {
+        final String script = "d=\"$0/$(printf '\\377')\"; mkdir \"$d\" && cd \"$d\" && exec \"$@\"";
+        final CommandRun run = Forked.run(List.of("sh", "-c", script, folder.toString()), Map.of(), "hash", "file");
+        assertEquals(2, run.exitCode(), run::toString);
+        assertTrue(run.err().contains("the working directory is not valid UTF-8"), run::toString);
     }
 
     @Test

@@ -24,9 +24,11 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.slf4j.LoggerFactory;
 
 /**
  * The directory with the key of this node and the list of nodes that it trusts. Only its owner can access it.
@@ -55,6 +57,7 @@ public final class KeyDirectory {
     private record Listed(ByteBuffer text, TrustedNodes nodes) {}
 
     private final Path path;
+    private final AtomicReference<String> loggedFault = new AtomicReference<>("");
     private volatile Listed lastListed;
     /** Returns the nodes that are trusted without a line in the file. */
     private volatile Supplier<List<TrustedNode>> members = List::of;
@@ -266,7 +269,7 @@ public final class KeyDirectory {
                             .getBytes(UTF_8));
             final TrustedNode line = nodes.find(id);
             if (line != null) {
-                write(TRUSTED, nodes.without(line.name()).bytes());
+                write(TRUSTED, nodes.without(line.name()).text().getBytes(UTF_8));
             }
             return line != null;
         });
@@ -280,14 +283,6 @@ public final class KeyDirectory {
         }
     }
 
-    private TrustedNodes parseTrusted(final byte[] file) throws IOException {
-        try {
-            return TrustedNodes.parse(file);
-        } catch (final IOException e) {
-            throw new IOException(path.resolve(TRUSTED) + ": " + e.getMessage(), e);
-        }
-    }
-
     /** Returns the nodes in the file. */
     private TrustedNodes listed() throws IOException {
         if (!exists(TRUSTED)) {
@@ -298,7 +293,7 @@ public final class KeyDirectory {
             final ByteBuffer text = ByteBuffer.wrap(Files.readAllBytes(path.resolve(TRUSTED)));
             Listed last = lastListed;
             if (last == null || !last.text.equals(text)) {
-                last = new Listed(text, parseTrusted(text.array()));
+                last = new Listed(text, TrustedNodes.parse(text.array(), path.resolve(TRUSTED).toString()));
                 lastListed = last;
             }
             return last.nodes;
@@ -350,14 +345,19 @@ public final class KeyDirectory {
         return node.allows(kind, object) ? null : node.refusal(kind, object) + option();
     }
 
-    /** Returns the list for a check of open connections. It is empty if the file cannot be read. */
+    /** Returns the list for a check of open connections. If the file cannot be read, logs that once, and returns no nodes. */
     public TrustedNodes trustedOrNone() {
         try {
-            return trusted();
-        } catch (final AccessDeniedException e) { // its message is only the path
-            return TrustedNodes.unreadable(e.getFile() + ": Permission denied");
+            final TrustedNodes nodes = trusted();
+            loggedFault.set("");
+            return nodes;
         } catch (final IOException e) {
-            return TrustedNodes.unreadable(e.getMessage());
+            // the message of a denied access is only the path
+            final String fault = e.getMessage() + (e instanceof AccessDeniedException ? ": Permission denied" : "");
+            if (!loggedFault.getAndSet(fault).equals(fault)) {
+                LoggerFactory.getLogger(KeyDirectory.class).warn("no node is trusted: {}", fault);
+            }
+            return TrustedNodes.unreadable(fault);
         }
     }
 
@@ -371,7 +371,7 @@ public final class KeyDirectory {
     public TrustedNodes changeTrusted(final UnaryOperator<TrustedNodes> change) throws IOException {
         return locked(() -> {
             final TrustedNodes changed = change.apply(listed().and(List.of(), refused()));
-            write(TRUSTED, changed.bytes());
+            write(TRUSTED, changed.text().getBytes(UTF_8));
             return changed;
         });
     }

@@ -105,7 +105,7 @@ public final class SecureListener implements AutoCloseable {
      * @param handlers creates the handler of a new client process.
      * @param clock    measures all deadlines.
      * @return the listener.
-     * @throws IOException if the key cannot be read, or the port is in use.
+     * @throws IOException if the key or the trusted nodes cannot be read, or the port is in use.
      */
     public static SecureListener open(
             final InetSocketAddress address,
@@ -125,7 +125,7 @@ public final class SecureListener implements AutoCloseable {
      * @param clock           measures all deadlines.
      * @param clientLimits    returns how many processes of a node can be clients at the same time, usually {@link #CLIENT_LIMIT}.
      * @return the listener.
-     * @throws IOException if the key cannot be read, or the port is in use.
+     * @throws IOException if the key or the trusted nodes cannot be read, or the port is in use.
      */
     public static SecureListener open(
             final InetSocketAddress address,
@@ -135,6 +135,7 @@ public final class SecureListener implements AutoCloseable {
             final ToIntFunction<TrustedNode> clientLimits)
             throws IOException {
         keys.key();
+        keys.trusted(); // otherwise the listener would refuse all nodes, and not tell why
         final Selector selector = Selector.open();
         ServerSocketChannel server = null;
         try {

@@ -61,7 +61,7 @@ public record TrustedNode(String name, NodeId id, List<Permission> permissions, 
     }
 
     /** Returns the index of the comment at the end of a line, or the length of the line. */
-    static int commentIndex(final String line) {
+    private static int commentIndex(final String line) {
         return FIELD.matcher(line)
                 .results()
                 .filter(field -> field.group().startsWith("#"))

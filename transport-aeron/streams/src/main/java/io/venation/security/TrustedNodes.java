@@ -2,7 +2,6 @@ package io.venation.security;
 
 import io.venation.tuning.internal.TypedText;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,11 +16,7 @@ import java.util.stream.Collectors;
  */
 public final class TrustedNodes {
     /** A line. The node is null if the line is a comment or invalid; the fault is null if it is valid. */
-    private record Line(String text, TrustedNode node, String fault, boolean isUnicode) {
-        Line(final String text, final TrustedNode node, final String fault) {
-            this(text, node, fault, true);
-        }
-
+    private record Line(String text, TrustedNode node, String fault) {
         Line(final TrustedNode node) {
             this(node.toString(), node, null);
         }
@@ -38,7 +33,7 @@ public final class TrustedNodes {
                 return repeated != null
                                 && (repeated.id().equals(gone.id())
                                         || repeated.name().equals(gone.name()))
-                        ? new Line("# " + text, null, null, isUnicode)
+                        ? new Line("# " + text, null, null)
                         : this;
             } catch (final IllegalArgumentException e) {
                 return this; // it has another fault
@@ -66,22 +61,21 @@ public final class TrustedNodes {
 
     static TrustedNodes parse(final String text) {
         try {
-            return parse(text.getBytes(StandardCharsets.UTF_8));
+            return parse(text.getBytes(StandardCharsets.UTF_8), KeyDirectory.TRUSTED);
         } catch (final IOException e) {
             return unreadable(e.getMessage());
         }
     }
 
-    static TrustedNodes parse(final byte[] file) throws IOException {
+    static TrustedNodes parse(final byte[] file, final String name) throws IOException {
         final List<Line> lines = new ArrayList<>();
         for (final TypedText.Line typed :
-                TypedText.read(new ByteArrayInputStream(file), "trusted", TypedText.LENGTH_LIMIT)) {
+                TypedText.read(new ByteArrayInputStream(file), name, TypedText.LENGTH_LIMIT)) {
             final String line = typed.exact().replace("\r", "");
             TrustedNode node = null;
             String fault = null;
             if (!typed.isComment()) {
                 try {
-                    typed.requireText(TypedText.strip(line.substring(0, TrustedNode.commentIndex(line))));
                     node = TrustedNode.parse(line);
                     new TrustedNodes(lines).requireNew(node);
                 } catch (final IllegalArgumentException e) {
@@ -89,7 +83,7 @@ public final class TrustedNodes {
                     fault = "line " + typed.number() + ": " + e.getMessage();
                 }
             }
-            lines.add(new Line(line, node, fault, typed.isUnicode()));
+            lines.add(new Line(line, node, fault));
         }
         return new TrustedNodes(lines);
     }
@@ -104,18 +98,9 @@ public final class TrustedNodes {
         return name + " is no longer trusted here" + (faults().isEmpty() ? "" : ": " + faults().getFirst());
     }
 
-    /** Returns the contents of the file in UTF-8. A line in a legacy encoding keeps its bytes. */
-    byte[] bytes() {
-        final ByteArrayOutputStream file = new ByteArrayOutputStream();
-        for (final Line line : lines) {
-            file.writeBytes((line.text() + "\n")
-                    .getBytes(line.isUnicode() ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1));
-        }
-        return file.toByteArray();
-    }
-
+    /** Returns the contents of the file. */
     String text() {
-        return new String(bytes(), StandardCharsets.UTF_8);
+        return lines.stream().map(line -> line.text() + "\n").collect(Collectors.joining());
     }
 
     /** Returns the nodes in the order of the file. */

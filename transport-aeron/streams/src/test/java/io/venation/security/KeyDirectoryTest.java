@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.TestJvm;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -22,6 +24,7 @@ import org.bouncycastle.crypto.digests.Blake3Digest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +50,27 @@ class KeyDirectoryTest {
 
     private static String mode(final Path file) throws IOException {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ISO-8859-1", "UTF-16LE"})
+    void shouldNeitherUseNorReplaceAListInAnotherEncoding(final Charset charset) throws IOException {
+        final NodeId id = keys.key().id();
+        final Path file = path.resolve(KeyDirectory.TRUSTED);
+        final byte[] list = ("a " + id + " member # Büro\n").getBytes(charset);
+        Files.write(file, list);
+        final List<Executable> uses = List.of(
+                keys::trusted,
+                () -> keys.trust("b", NodeKey.generate().id(), ""),
+                () -> keys.remove("a"),
+                () -> SecureListener.open(new InetSocketAddress("127.0.0.1", 0), keys, _ -> null, System::nanoTime));
+        final String problem = file + ": line 1: is not text in UTF-8. Save the file as UTF-8";
+        for (final Executable use : uses) {
+            assertEquals(problem, assertThrows(IOException.class, use).getMessage());
+        }
+        assertEquals(List.of(problem), keys.trustedOrNone().faults());
+        assertArrayEquals(list, Files.readAllBytes(file));
+        assertEquals(id, reopened().key().id());
     }
 
     @Test

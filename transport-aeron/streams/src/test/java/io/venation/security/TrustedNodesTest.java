@@ -40,7 +40,8 @@ class TrustedNodesTest {
     void shouldReadAListAsPeopleTypeIt() throws IOException {
         final TrustedNodes nodes = TrustedNodes.parse(
                 (" # sites\r\na\u00A0" + idA + "\t'send:/a b', member\u00A0h:1 # office\r\nb " + idB + " send:/a b")
-                        .getBytes(StandardCharsets.UTF_16));
+                        .getBytes(StandardCharsets.UTF_16),
+                "trusted");
         assertEquals("[a " + idA + " send:\"/a b\",member h:1]", nodes.nodes().toString());
         assertTrue(nodes.faults().getFirst().matches("line 3: .* in quotes.*"), nodes.faults()::toString);
         assertTrue(nodes.with(new TrustedNode("a", idA, List.of(), "")).text().contains(" - # office\n"));
@@ -55,15 +56,6 @@ class TrustedNodesTest {
         final TrustedNode quoted = nodes.find(idB);
         assertEquals(
                 List.of(quoted), TrustedNodes.parse(nodes.with(quoted).text()).nodes());
-    }
-
-    @Test
-    void shouldKeepALineInALegacyEncodingWithoutTrustingIt() throws IOException {
-        final String text = "a " + idA + " member # Büro\nb " + idB + " send:/Büro\n";
-        final TrustedNodes nodes = TrustedNodes.parse(text.getBytes(StandardCharsets.ISO_8859_1));
-        assertEquals(List.of("line 2: has an unknown encoding. Save the file as UTF-8"), nodes.faults());
-        assertNull(nodes.find(idB));
-        assertEquals(text, new String(nodes.bytes(), StandardCharsets.ISO_8859_1));
     }
 
     @Test

@@ -46,7 +46,7 @@ public record Setting(TypedText.Line line, String key, String typed) {
         final Iterator<TypedText.Line> rest = lines.iterator();
         while (rest.hasNext()) {
             final TypedText.Line first = rest.next();
-            if (!first.isComment() && !TypedText.strip(first.exact()).startsWith("!")) {
+            if (!first.isComment() && !first.text().startsWith("!")) {
                 final TypedText.Line line = joined(first, rest);
                 final MatchResult entry =
                         ENTRY.matcher(line.exact()).results().findFirst().orElseThrow();
@@ -63,14 +63,12 @@ public record Setting(TypedText.Line line, String key, String typed) {
     private static TypedText.Line joined(final TypedText.Line first, final Iterator<TypedText.Line> rest) {
         final StringBuilder text = new StringBuilder();
         TypedText.Line line = first;
-        boolean isUnicode = first.isUnicode();
         while (isContinued(line) && rest.hasNext()) {
-            text.append(TypedText.strip(line.exact()));
+            text.append(line.text());
             text.setLength(text.length() - 1);
             line = rest.next();
-            isUnicode &= line.isUnicode();
         }
-        return new TypedText.Line(first.file(), first.number(), text + TypedText.strip(line.exact()), isUnicode);
+        return new TypedText.Line(first.file(), first.number(), text + line.text());
     }
 
     /** An odd number of backslashes at its end continues a line, but not a comment. */
@@ -88,21 +86,20 @@ public record Setting(TypedText.Line line, String key, String typed) {
      * @throws IllegalArgumentException if the entry is ambiguous. The message is a cause for {@link TypedText.Line#problem}.
      */
     public String value(final boolean isFreeText) {
-        line.requireText(key);
         final String text = TypedText.strip(typed);
         if (isQuoted()) {
             final Matcher quoted = QUOTED.matcher(text);
             if (!quoted.matches()) {
                 throw refusal("the quotes must enclose the whole value");
             }
-            return line.requireText(text.substring(1, quoted.end(1) - 1));
+            return text.substring(1, quoted.end(1) - 1);
         }
         final Matcher comment = (isFreeText ? COMMENT_AFTER_TEXT : COMMENT).matcher(typed);
         final boolean hasComment = comment.find();
         if (hasComment && isFreeText && comment.group("clear") == null) {
             throw refusal("the end can be a comment or part of the value. Put the value in quotes");
         }
-        return unescaped(line.requireText(hasComment ? TypedText.strip(typed.substring(0, comment.start())) : text))
+        return unescaped(hasComment ? TypedText.strip(typed.substring(0, comment.start())) : text)
                 .orElseThrow(() -> refusal("has an invalid escape. To keep a backslash, put the value in quotes"));
     }
 

@@ -1,32 +1,29 @@
 package io.venation.tuning.internal;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.PushbackInputStream;
 import java.io.Reader;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.regex.Pattern;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
 
 /**
- * Reads the lines of a file as an editor on any system saves it: UTF-8, UTF-16 or UTF-32, with or without a byte order
- * mark, with LF, CRLF or CR. A legacy encoding cannot be identified, so only comments may use one. One thread.
+ * Reads the lines of a file that a user has typed. The file is UTF-8, or has a byte order mark. Lines end with LF, CRLF
+ * or CR. One thread.
  */
 public final class TypedText {
     /** Most bytes of a file that {@link #read(Path)} accepts, and most characters between two line feeds. */
@@ -34,8 +31,11 @@ public final class TypedText {
 
     private static final Pattern INNER_RETURN = Pattern.compile("\r(?!\r?\\z)");
     private static final String BYTE_ORDER_MARK = "\uFEFF";
-    /** Stands for invalid UTF-16 or UTF-32. Unicode assigns no character to it. */
-    private static final String DAMAGE = "\uFFFF";
+    /**
+     * No text contains this character, but UTF-16 without a mark does. The decoder also puts it in place of invalid bytes,
+     * because its exception would not tell the line.
+     */
+    private static final String NO_TEXT = "\0";
 
     private final String file;
     private final Pattern lineBreak;
@@ -47,52 +47,20 @@ public final class TypedText {
     /**
      * One line.
      *
-     * @param file      name for messages.
-     * @param number    from 1.
-     * @param exact     the line with all its spaces and with the CR of a CRLF, but without a byte order mark.
-     * @param isUnicode false if the line has a legacy encoding. Each character then stands for one byte.
+     * @param file   name for messages.
+     * @param number from 1.
+     * @param exact  the line with all its spaces and with the CR of a CRLF, but without a byte order mark.
      */
-    public record Line(String file, int number, String exact, boolean isUnicode) {
+    public record Line(String file, int number, String exact) {
         /** Returns whether the line is blank, or starts with {@code #} or {@code ;}. */
         public boolean isComment() {
-            final String text = strip(exact);
+            final String text = text();
             return text.isEmpty() || text.startsWith("#") || text.startsWith(";");
         }
 
-        /**
-         * Returns the line without spaces at its ends.
-         *
-         * @return the text.
-         * @throws IllegalArgumentException if it is no text or has a legacy encoding. The message names file and line.
-         */
+        /** Returns the line without spaces at its ends. */
         public String text() {
-            try {
-                return requireText(strip(exact));
-            } catch (final IllegalArgumentException e) {
-                throw new IllegalArgumentException(problem(e.getMessage()), e);
-            }
-        }
-
-        /**
-         * Checks the part of this line that is no comment.
-         *
-         * @param part of {@link #exact}.
-         * @return the part.
-         * @throws IllegalArgumentException if it is no text or has a legacy encoding. The message is only the cause.
-         */
-        public String requireText(final String part) {
-            if (part.indexOf('\0') >= 0) {
-                throw new IllegalArgumentException("contains a zero byte. Save the file as plain text in UTF-8");
-            }
-            if (!isUnicode && part.chars().anyMatch(c -> c >= 0x80)) {
-                throw new IllegalArgumentException("has an unknown encoding. Save the file as UTF-8");
-            }
-            return part;
-        }
-
-        /** Returns {@link #exact} in UTF-8, or in its legacy encoding. */
-        public byte[] bytes() {
-            return exact.getBytes(isUnicode ? UTF_8 : ISO_8859_1);
+            return strip(exact);
         }
 
         /** Returns a message that names the file, the line and the cause. */
@@ -110,29 +78,21 @@ public final class TypedText {
      * @throws IOException if the stream cannot be read.
      */
     public TypedText(final InputStream in, final String file, final Pattern lineBreak) throws IOException {
-        final PushbackInputStream bytes = new PushbackInputStream(in, Integer.BYTES);
-        final byte[] start = bytes.readNBytes(Integer.BYTES);
-        bytes.unread(start);
+        final BOMInputStream bytes = BOMInputStream.builder()
+                .setInputStream(in)
+                .setByteOrderMarks(
+                        ByteOrderMark.UTF_8,
+                        ByteOrderMark.UTF_16LE,
+                        ByteOrderMark.UTF_16BE,
+                        ByteOrderMark.UTF_32LE,
+                        ByteOrderMark.UTF_32BE)
+                .get();
         this.file = file;
         this.lineBreak = lineBreak;
-        charset = charsetOf(HexFormat.of().formatHex(start));
+        charset = Charset.forName(Objects.requireNonNullElse(bytes.getBOMCharsetName(), "UTF-8"));
         reader = new BufferedReader(new InputStreamReader(
                 bytes,
-                charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith(DAMAGE)));
-    }
-
-    /** Uses the byte order mark, or else the zeros of ASCII characters. ISO 8859-1 passes all other bytes on. */
-    private static Charset charsetOf(final String startHex) {
-        if (startHex.matches("(fffe|(?!00)..00)0000")) {
-            return StandardCharsets.UTF_32LE;
-        }
-        if (startHex.matches("0000(feff|00(?!00)..)")) {
-            return StandardCharsets.UTF_32BE;
-        }
-        if (startHex.matches("fffe.*|((?!00)..00)+")) {
-            return StandardCharsets.UTF_16LE;
-        }
-        return startHex.matches("feff.*|(00(?!00)..)+") ? StandardCharsets.UTF_16BE : ISO_8859_1;
+                charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith(NO_TEXT)));
     }
 
     /**
@@ -140,11 +100,24 @@ public final class TypedText {
      *
      * @param file of at most {@link #LENGTH_LIMIT} bytes.
      * @return all lines, also the comments.
-     * @throws IOException if the file is unreadable, damaged or too long. The caller adds its name to the message.
+     * @throws IOException if the file is unreadable. A {@link FileSystemException} if it is too long, or has another
+     *                     encoding.
      */
     public static List<Line> read(final Path file) throws IOException {
+        return read(file, LENGTH_LIMIT);
+    }
+
+    /**
+     * Reads a file or a pipe.
+     *
+     * @param file        to read.
+     * @param lengthLimit in bytes.
+     * @return all lines, also the comments.
+     * @throws IOException as {@link #read(Path)}.
+     */
+    public static List<Line> read(final Path file, final int lengthLimit) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return read(in, file.toString(), LENGTH_LIMIT);
+            return read(in, file.toString(), lengthLimit);
         }
     }
 
@@ -152,7 +125,7 @@ public final class TypedText {
      * Reads a stream to its end.
      *
      * @param in          the caller closes it.
-     * @param file        name for {@link Line#problem}.
+     * @param file        name for messages.
      * @param lengthLimit in bytes.
      * @return all lines, also the comments.
      * @throws IOException as {@link #read(Path)}.
@@ -160,7 +133,7 @@ public final class TypedText {
     public static List<Line> read(final InputStream in, final String file, final int lengthLimit) throws IOException {
         final byte[] bytes = in.readNBytes(lengthLimit + 1);
         if (bytes.length > lengthLimit) {
-            throw new IOException("the file is longer than " + lengthLimit + " bytes");
+            throw new FileSystemException(file, null, "the file is longer than " + lengthLimit + " bytes");
         }
         final TypedText text = new TypedText(new ByteArrayInputStream(bytes), file, INNER_RETURN);
         final List<Line> lines = new ArrayList<>();
@@ -181,19 +154,12 @@ public final class TypedText {
             return null;
         }
         lineCount++;
-        String text = pending.remove();
-        if (text.contains(DAMAGE)) {
-            throw new IOException("line " + lineCount + ": is not valid " + charset + ". Save the file as UTF-8");
-        }
-        if (charset.equals(ISO_8859_1)) {
-            try {
-                text = UTF_8.newDecoder().decode(ISO_8859_1.encode(text)).toString();
-            } catch (final CharacterCodingException _) {
-                return new Line(file, lineCount, text, false);
-            }
+        final String text = pending.remove();
+        if (text.contains(NO_TEXT)) {
+            throw refusal(lineCount, "is not text in " + charset + ". Save the file as UTF-8");
         }
         // Joined files have a mark on later lines too.
-        return new Line(file, lineCount, text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text, true);
+        return new Line(file, lineCount, text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text);
     }
 
     private boolean readToLineFeed() throws IOException {
@@ -204,12 +170,16 @@ public final class TypedText {
         final StringBuilder text = new StringBuilder();
         for (; c >= 0 && c != '\n'; c = reader.read()) {
             if (text.length() == LENGTH_LIMIT) {
-                throw new IOException("line " + (lineCount + 1) + ": is longer than " + LENGTH_LIMIT + " characters");
+                throw refusal(lineCount + 1, "is longer than " + LENGTH_LIMIT + " characters");
             }
             text.append((char) c);
         }
         Collections.addAll(pending, lineBreak.split(text, -1));
         return true;
+    }
+
+    private FileSystemException refusal(final int lineNumber, final String cause) {
+        return new FileSystemException(file, null, "line " + lineNumber + ": " + cause);
     }
 
     /** Returns a text without the characters of {@link #isSpace} at its ends. */

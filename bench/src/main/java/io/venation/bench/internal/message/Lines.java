@@ -4,7 +4,6 @@ import io.venation.cli.CommandFailure;
 import io.venation.message.MessageLimits;
 import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,10 +48,8 @@ public final class Lines implements Content {
             final SplittableRandom random = new SplittableRandom(1);
             return new Lines(IntStream.range(0, GENERATED_COUNT).mapToObj(i -> event(i, random)));
         }
-        final Lines lines;
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
-            lines = new Lines(TypedText.read(in, file, FILE_LIMIT).stream().map(TypedText.Line::bytes));
-        }
+        final Lines lines = new Lines(TypedText.read(Path.of(file), FILE_LIMIT).stream()
+                .map(line -> line.exact().getBytes(StandardCharsets.UTF_8)));
         if (Stream.of(lines.lines).allMatch(line -> line.length == 0)
                 || Stream.of(lines.lines).anyMatch(line -> line.length > MessageLimits.DEFAULT_MAX_LENGTH)) {
             throw new CommandFailure("--input=" + file + ": must have lines of up to 16 MiB");

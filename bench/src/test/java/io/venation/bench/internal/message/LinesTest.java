@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class LinesTest {
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE"})
+    @ValueSource(strings = {"UTF-8", "UTF-16"})
     void shouldRepeatTheLinesOfAFile(final String charset, @TempDir final Path folder) throws IOException {
         final Path file = Files.writeString(folder.resolve("input"), "tea\nmilk\rjam\n", Charset.forName(charset));
         final Lines lines = Lines.of(file.toString());

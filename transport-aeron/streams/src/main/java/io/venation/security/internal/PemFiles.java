@@ -3,8 +3,7 @@ package io.venation.security.internal;
 import io.venation.tuning.internal.TypedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -20,23 +19,24 @@ import java.security.interfaces.RSAKey;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.PSSParameterSpec;
-import java.util.Base64;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import org.bouncycastle.util.encoders.DecoderException;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemReader;
 import org.slf4j.LoggerFactory;
 
 /** Reads the certificates and keys for TLS with other programs. */
 public final class PemFiles {
-    private static final Pattern KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]*)-----END PRIVATE KEY-----");
     private static final int LENGTH_LIMIT = 1 << 20;
 
     private PemFiles() {}
@@ -85,16 +85,15 @@ public final class PemFiles {
     private static KeyManager[] keyManagers(final Path chainFile, final Path keyFile) throws IOException {
         final Certificate[] chain = chain(chainFile);
         warnUnlessValid(chainFile, (X509Certificate) chain[0]);
-        final Matcher text = KEY.matcher(read(keyFile));
-        if (!text.find()) {
+        final List<byte[]> keys = read(keyFile, "PRIVATE KEY");
+        if (keys.isEmpty()) {
             throw new IOException(keyFile + ": has no key in PKCS #8 without a password. Convert it: openssl pkey -in "
                     + keyFile + " -out NEW");
         }
         try {
             final PrivateKey key = KeyFactory.getInstance(
                             chain[0].getPublicKey().getAlgorithm())
-                    .generatePrivate(
-                            new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(text.group(1))));
+                    .generatePrivate(new PKCS8EncodedKeySpec(keys.getFirst()));
             requirePair(key, chain[0]);
             final KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
@@ -125,28 +124,33 @@ public final class PemFiles {
         }
     }
 
-    private static String read(final Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return TypedText.read(in, file.toString(), LENGTH_LIMIT).stream()
-                    .map(line -> TypedText.strip(line.exact()))
-                    .collect(Collectors.joining("\n"));
+    /** Returns the content of each block with this label. */
+    private static List<byte[]> read(final Path file, final String label) throws IOException {
+        final String text = TypedText.read(file, LENGTH_LIMIT).stream()
+                .map(TypedText.Line::text)
+                .collect(Collectors.joining("\n"))
+                .replace("-----BEGIN ", "\n-----BEGIN "); // joined files can lack a line end, which would hide a block
+        final List<byte[]> contents = new ArrayList<>();
+        try (PemReader reader = new PemReader(new StringReader(text))) {
+            for (PemObject block = reader.readPemObject(); block != null; block = reader.readPemObject()) {
+                if (block.getType().equals(label)) {
+                    contents.add(block.getContent());
+                }
+            }
+        } catch (final IOException | DecoderException e) {
+            throw new IOException(file + ": is not valid PEM (" + e.getMessage() + "). Copy the file again", e);
         }
+        return contents;
     }
 
     private static Certificate[] chain(final Path file) throws IOException {
         final Set<Certificate> chain = new LinkedHashSet<>(); // a full chain can repeat the certificate
         try {
-            final Matcher text = Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)(-----END)?")
-                    .matcher(read(file));
-            while (text.find()) {
-                if (text.group(2) == null) {
-                    throw new CertificateException("it has no end");
-                }
-                chain.add(CertificateFactory.getInstance("X.509")
-                        .generateCertificate(
-                                new ByteArrayInputStream(Base64.getMimeDecoder().decode(text.group(1)))));
+            for (final byte[] content : read(file, "CERTIFICATE")) {
+                chain.add(
+                        CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(content)));
             }
-        } catch (final GeneralSecurityException | IllegalArgumentException e) {
+        } catch (final CertificateException e) {
             throw new IOException(
                     file + ": certificate " + (chain.size() + 1) + " is malformed. Copy the file again", e);
         }

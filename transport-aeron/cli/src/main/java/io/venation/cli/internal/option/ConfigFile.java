@@ -1,7 +1,6 @@
 package io.venation.cli.internal.option;
 
 import io.venation.aeron.ReceiveLimits;
-import io.venation.cli.RawText;
 import io.venation.cli.internal.text.OsError;
 import io.venation.session.SessionEndpoint;
 import io.venation.tuning.internal.Setting;
@@ -9,8 +8,6 @@ import io.venation.tuning.internal.TypedText;
 import io.venation.tuning.internal.Units;
 import io.venation.tuning.internal.UserDirectory;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -113,8 +110,8 @@ public final class ConfigFile {
     private static List<String> options(
             final CommandLine main, final CommandLine command, final String file, final String[] args) {
         final List<TypedText.Line> lines;
-        try (InputStream in = Files.newInputStream(RawText.path(file))) {
-            lines = TypedText.read(in, file, LENGTH_LIMIT);
+        try {
+            lines = TypedText.read(Path.of(file), LENGTH_LIMIT);
         } catch (final IOException | IllegalArgumentException e) {
             throw new ParameterException(
                     command, e instanceof final IOException io ? OsError.of(file, io) : file + ": " + e.getMessage());
@@ -148,7 +145,7 @@ public final class ConfigFile {
     /** Returns the checked argument for an entry; none for a flag that is off. */
     private static Optional<String> argument(
             final CommandLine main, final CommandLine command, final OptionSpec option, final Setting setting) {
-        final String key = setting.line().requireText(setting.key());
+        final String key = setting.key();
         if (option == null) {
             throw new IllegalArgumentException(key + ": no such option");
         }

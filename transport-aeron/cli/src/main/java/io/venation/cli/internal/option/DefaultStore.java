@@ -1,6 +1,5 @@
 package io.venation.cli.internal.option;
 
-import io.venation.cli.RawText;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -14,6 +13,6 @@ public final class DefaultStore {
     public static Optional<Path> directory() {
         return Optional.ofNullable(System.getenv(VARIABLE))
                 .filter(name -> !name.isEmpty())
-                .map(RawText::path);
+                .map(Path::of);
     }
 }

@@ -5,10 +5,12 @@ import io.venation.cli.Console;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.security.KeyDirectory;
 import io.venation.security.WrongPasswordException;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -64,11 +66,15 @@ public final class PasswordOption {
             final String variable = System.getenv(PASSWORD_VARIABLE);
             return variable == null ? NO_PASSWORD : variable.toCharArray();
         }
-        try (Stream<String> lines = Files.lines(passwordFile)) {
-            return lines.findFirst()
+        // Not a TypedText: that would drop a byte order mark, which is part of the password of existing keys.
+        try (BufferedReader lines = Files.newBufferedReader(passwordFile)) {
+            return Optional.ofNullable(lines.readLine())
                     .filter(line -> !line.isEmpty())
                     .orElseThrow(() -> new CommandFailure(passwordFile + ": the first line must contain the password"))
                     .toCharArray();
+        } catch (final CharacterCodingException e) {
+            throw new CommandFailure(
+                    passwordFile + ": is not text in UTF-8. Save the file as UTF-8, without a byte order mark", e);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.venation.cli.internal.option;
 
-import io.venation.cli.RawText;
 import java.nio.file.Path;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -23,6 +22,6 @@ public final class PathArgument {
         if (text.isEmpty()) {
             throw new TypeConversionException("must not be empty");
         }
-        return RawText.path(text);
+        return Path.of(text);
     }
 }

@@ -1,13 +1,13 @@
 package io.venation.cli.internal.option;
 
 import io.venation.cli.Console;
-import io.venation.cli.RawText;
 import io.venation.cli.internal.text.OsError;
 import io.venation.file.Excludes;
 import io.venation.file.SourceOptions;
 import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
 import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -106,8 +106,6 @@ public final class SourceSelection {
                     .toList();
         } catch (final IOException e) {
             throw new ParameterException(spec.commandLine(), EXCLUDE_FROM + " " + OsError.of(list.toString(), e), e);
-        } catch (final IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
     }
 
@@ -119,7 +117,7 @@ public final class SourceSelection {
     }
 
     private byte[] checked(final String pattern, final UnaryOperator<String> problem) {
-        final byte[] bytes = RawText.encode(pattern);
+        final byte[] bytes = pattern.getBytes(StandardCharsets.UTF_8);
         try {
             if (!Excludes.of(List.of(bytes)).differsFromRsync()) {
                 return bytes;

@@ -47,12 +47,10 @@ final class ConfigFileTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
     void shouldReadTheFilesOfAllEditors(final Charset charset) throws IOException {
-        for (final String mark : List.of("", "\uFEFF")) {
-            for (final String end : List.of("\n", "\r\n", "\r")) {
-                final String text = mark + String.join(end, "into\u00A0= Bü\\", "  ro\u00A0 ", "", "json=true");
-                assertEquals(List.of("receive", "--into=Büro", "--json"), expand(text.getBytes(charset)));
-                assertRefused((text + end + "x=1" + end).getBytes(charset), "line 5: x: no such option");
-            }
+        for (final String end : List.of("\n", "\r\n", "\r")) {
+            final String text = "\uFEFF" + String.join(end, "into\u00A0= Bü\\", "  ro\u00A0 ", "", "json=true");
+            assertEquals(List.of("receive", "--into=Büro", "--json"), expand(text.getBytes(charset)));
+            assertRefused((text + end + "x=1" + end).getBytes(charset), "line 5: x: no such option");
         }
     }
 
@@ -114,17 +112,17 @@ final class ConfigFileTest {
         assertThrows(ParameterException.class, () -> ConfigFile.expand(command, args));
     }
 
-    @Test
-    void shouldAcceptALegacyEncodingOnlyInComments() throws IOException {
-        assertEquals(
-                List.of("receive", "--into=a"), expand("# Büro\ninto=a # Büro".getBytes(StandardCharsets.ISO_8859_1)));
-        assertRefused("into=Büro".getBytes(StandardCharsets.ISO_8859_1), "line 1: has an unknown encoding");
+    @ParameterizedTest
+    @CsvSource({"ISO-8859-1,2", "UTF-16LE,1", "UTF-16BE,1", "UTF-32LE,1", "UTF-32BE,1"})
+    void shouldRefuseAnotherEncodingWithoutAMark(final Charset charset, final int line) {
+        assertRefused(
+                "into=a\n# Büro".getBytes(charset), "line " + line + ": is not text in UTF-8. Save the file as UTF-8");
     }
 
     @Test
     void shouldRefuseFilesThatAreNoText() {
-        assertRefused(new byte[8], "line 1: contains a zero byte");
+        assertRefused(new byte[8], "line 1: is not text in UTF-8");
         assertRefused(new byte[2 << 20], "the file is longer than");
-        assertRefused(Arrays.copyOf("into=ab".getBytes(StandardCharsets.UTF_16), 15), "line 1: is not valid UTF-16");
+        assertRefused(Arrays.copyOf("into=ab".getBytes(StandardCharsets.UTF_16), 15), "line 1: is not text in UTF-16");
     }
 }

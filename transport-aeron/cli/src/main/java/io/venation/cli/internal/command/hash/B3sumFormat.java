@@ -1,12 +1,12 @@
 package io.venation.cli.internal.command.hash;
 
 import io.venation.cli.Console;
-import io.venation.cli.RawText;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.text.OsError;
 import io.venation.hashing.Blake3;
 import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
@@ -23,7 +23,7 @@ public final class B3sumFormat implements SumFormat {
 
     @Override
     public String after(final String name) {
-        final String escaped = SumFormat.escaped(RawText.wellFormed(name));
+        final String escaped = SumFormat.escaped(name);
         // b3sum 1.2.0 rejects the escape of a CR, so only names that need it get it.
         final boolean breaksLine =
                 name.endsWith("\r") || LINE_BREAK.matcher(name).find();
@@ -42,10 +42,7 @@ public final class B3sumFormat implements SumFormat {
         boolean ok = true;
         boolean hasEntry = false;
         for (TypedText.Line line = lines.next(); line != null; line = lines.next()) {
-            if (!line.isUnicode()) {
-                throw new IOException("line " + line.number() + ": stream did not contain valid UTF-8");
-            }
-            if (TypedText.strip(line.exact()).isEmpty()) {
+            if (line.text().isEmpty()) {
                 continue;
             }
             hasEntry = true;
@@ -67,14 +64,13 @@ public final class B3sumFormat implements SumFormat {
         final String text = SumFormat.withoutReturns(line.exact());
         final boolean isEscaped = text.startsWith("\\");
         final String rest = TAGGED.matcher(isEscaped ? text.substring(1) : text).replaceFirst("$2" + GAP + "$1");
-        require(RawText.encode(rest).length > PREFIX_LENGTH, "Short line");
+        require(rest.getBytes(StandardCharsets.UTF_8).length > PREFIX_LENGTH, "Short line");
         require(rest.codePoints().limit(PREFIX_LENGTH).allMatch(c -> c < 0x80), "Non-ASCII prefix");
         require(rest.startsWith(GAP, HEX_LENGTH), "Invalid space");
         final String hex = rest.substring(0, HEX_LENGTH);
         require(hex.chars().allMatch(c -> c >= '0' && c <= '9' || c >= 'a' && c <= 'f'), "Invalid hex");
         final String shown = rest.substring(PREFIX_LENGTH);
         final String name = isEscaped ? unescaped(shown) : shown;
-        require(name.indexOf('\0') < 0, "Null character in path");
         require(name.indexOf('\uFFFD') < 0, "Unicode replacement character in path");
 
         final String returns = SumFormat.returnsOfName(name, line);

@@ -1,11 +1,11 @@
 package io.venation.cli.internal.command.hash;
 
-import io.venation.cli.RawText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
@@ -26,7 +26,7 @@ public record HashInput(ReadableByteChannel channel, FileChannel file) implement
             throw new NoSuchFileException(name);
         }
         final String exact = name.endsWith("/") ? name + "." : name; // Path would drop the slash, and FILE/ must fail
-        final FileChannel file = FileChannel.open(RawText.path(exact), StandardOpenOption.READ);
+        final FileChannel file = FileChannel.open(Path.of(exact), StandardOpenOption.READ);
         return new HashInput(file, file);
     }
 

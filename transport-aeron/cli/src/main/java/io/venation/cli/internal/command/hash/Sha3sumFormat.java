@@ -1,7 +1,6 @@
 package io.venation.cli.internal.command.hash;
 
 import io.venation.cli.Console;
-import io.venation.cli.RawText;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.text.OsError;
 import io.venation.tuning.internal.TypedText;
@@ -13,7 +12,7 @@ import java.util.regex.Pattern;
 
 /**
  * Writes and checks the lines of {@code sha3sum -a 256} (Digest::SHA3 1.05): {@code HEX␠␠NAME} or {@code HEX␠*NAME}. A
- * backslash before the line marks an escaped name. Names keep their bytes.
+ * backslash before the line marks an escaped name.
  */
 public final class Sha3sumFormat implements SumFormat {
     private static final Pattern LINE =
@@ -38,8 +37,8 @@ public final class Sha3sumFormat implements SumFormat {
         long unreadable = 0;
         long wrong = 0;
         for (TypedText.Line line = lines.next(); line != null; line = lines.next()) {
-            final String text = SumFormat.withoutReturns(RawText.decode(line.bytes()));
-            if (text.startsWith("#") || TypedText.strip(text).isEmpty()) {
+            final String text = SumFormat.withoutReturns(line.exact());
+            if (text.startsWith("#") || line.text().isEmpty()) {
                 continue;
             }
             lineCount++;

@@ -1,12 +1,13 @@
 package io.venation.cli.internal.command.hash;
 
 import io.venation.cli.Console;
-import io.venation.cli.RawText;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
 import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
@@ -36,7 +37,7 @@ public sealed interface SumFormat permits B3sumFormat, Sha3sumFormat {
         digest.output(length, piece -> {
             line.append(HexFormat.of().formatHex(piece));
             if (line.length() > 1 << 16) {
-                console.write(RawText.encode(line.toString()));
+                console.write(line.toString().getBytes(StandardCharsets.UTF_8));
                 line.setLength(0);
             }
         });
@@ -83,6 +84,6 @@ public sealed interface SumFormat permits B3sumFormat, Sha3sumFormat {
     }
 
     private static boolean exists(final String name) {
-        return !name.isEmpty() && name.indexOf('\0') < 0 && Files.exists(RawText.path(name));
+        return !name.isEmpty() && Files.exists(Path.of(name));
     }
 }

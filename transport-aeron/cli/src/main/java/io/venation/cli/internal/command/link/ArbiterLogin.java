@@ -4,9 +4,7 @@ import io.venation.link.Failover;
 import io.venation.security.internal.PemFiles;
 import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -93,15 +91,13 @@ public final class ArbiterLogin {
     }
 
     private String readLogin() throws IOException {
-        try (InputStream in = Files.newInputStream(login)) {
-            final List<String> lines = TypedText.read(in, login.toString(), LOGIN_LIMIT).stream()
-                    .map(line -> TypedText.strip(line.exact()))
-                    .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                    .toList();
-            if (lines.size() != 1 || !lines.getFirst().matches("[^:]+:.+")) {
-                throw new IOException(login + ": must have one line, USER:PASSWORD");
-            }
-            return lines.getFirst();
+        final List<String> lines = TypedText.read(login, LOGIN_LIMIT).stream()
+                .map(TypedText.Line::text)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList();
+        if (lines.size() != 1 || !lines.getFirst().matches("[^:]+:.+")) {
+            throw new IOException(login + ": must have one line, USER:PASSWORD");
         }
+        return lines.getFirst();
     }
 }

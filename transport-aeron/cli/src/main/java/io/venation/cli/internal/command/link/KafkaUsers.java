@@ -65,17 +65,13 @@ final class KafkaUsers implements KafkaOptions.Users {
             throw new CommandFailure(file + ": contains passwords, and all users can open it. Run: chmod o= " + file);
         }
         final Map<String, KafkaOptions.User> found = new HashMap<>();
-        try {
-            for (final TypedText.Line line : TypedText.read(file)) {
-                if (!line.isComment()) {
-                    final KafkaOptions.User user = parse(line);
-                    if (found.put(user.name(), user) != null) {
-                        throw new CommandFailure(line.problem("repeats the name " + user.name()));
-                    }
+        for (final TypedText.Line line : TypedText.read(file)) {
+            if (!line.isComment()) {
+                final KafkaOptions.User user = parse(line);
+                if (found.put(user.name(), user) != null) {
+                    throw new CommandFailure(line.problem("repeats the name " + user.name()));
                 }
             }
-        } catch (final IllegalArgumentException e) {
-            throw new CommandFailure(e.getMessage(), e);
         }
         return found;
     }

@@ -4,7 +4,6 @@ import io.aeron.exceptions.AeronException;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
 import io.venation.cli.CommandFailure;
-import io.venation.cli.RawText;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.NetworkOption;
 import io.venation.cli.internal.option.ReceivePortOption;
@@ -109,7 +108,7 @@ final class StoreSources implements AutoCloseable {
         if (peer != null) {
             return opened(open(name, peer, firstFrame));
         }
-        final Path directory = RawText.path(name);
+        final Path directory = Path.of(name);
         final Suite suite = StoreOpener.suite(directory);
         final StoreReader reader = command.stores().reader(directory);
         return opened(new Source(name, reader, suite));
@@ -157,7 +156,7 @@ final class StoreSources implements AutoCloseable {
 
     /** Returns the address of a served store, or null if the name is that of a directory. */
     static HostPort peer(final String name, final NetworkOption network) throws IOException {
-        if (Files.isDirectory(RawText.path(name))) {
+        if (Files.isDirectory(Path.of(name))) {
             return null;
         }
         final HostPort node = network.node(name);
@@ -168,7 +167,7 @@ final class StoreSources implements AutoCloseable {
     void requireFit(final Path target, final Suite suite) throws IOException {
         for (final Source source : sources) {
             if (source.frames() instanceof StoreReader && !NodeKeyOption.isAddress(target)) {
-                SourcePaths.requireApart(SourcePaths.existing(RawText.path(source.name())), SourcePaths.target(target));
+                SourcePaths.requireApart(SourcePaths.existing(Path.of(source.name())), SourcePaths.target(target));
             }
             requireSame(target, suite, source.name(), source.suite());
         }

@@ -7,12 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.cli.CommandRun;
-import io.venation.cli.RawText;
 import io.venation.hashing.Blake3;
 import io.venation.hashing.Kernels;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -163,7 +164,7 @@ class HashCommandTest {
             "--suite sha3 --derive-key x f",
             "--suite sha3 -l 32 f",
             "--suite md5 f",
-            "--derive-key \uDCFF f"
+            "--derive-key \uFFFD f"
         }) {
             final CommandRun run = CommandRun.of(("hash " + options).split(" "));
             assertEquals(2, run.exitCode(), options);
@@ -236,7 +237,6 @@ class HashCommandTest {
                 + EMPTY.toUpperCase(java.util.Locale.ROOT) + "  " + abc + "\n"
                 + "\\" + EMPTY + "  a\\b\n"
                 + "\u00E9" + EMPTY + "  " + abc + "\n"
-                + EMPTY + "  a\0b\n"
                 + EMPTY + "  a\uFFFDb\n"
                 + EMPTY + "  " + directory + "/absent\n"
                 + EMPTY + "  " + abc + "\n"
@@ -252,21 +252,27 @@ class HashCommandTest {
                                 + "venation: -: line 4: Invalid hex\n"
                                 + "venation: -: line 5: Invalid backslash escape\n"
                                 + "venation: -: line 6: Non-ASCII prefix\n"
-                                + "venation: -: line 7: Null character in path\n"
-                                + "venation: -: line 8: Unicode replacement character in path\n"),
+                                + "venation: -: line 7: Unicode replacement character in path\n"),
                 CommandRunText.of(CommandRun.withInput(lines.getBytes(UTF_8), "hash", "-c")));
+    }
 
-        final CommandRun binary = CommandRun.withInput(new byte[] {(byte) 0xFF, '\n'}, "hash", "-c");
-        assertEquals(
-                new CommandRunText(1, "", "venation: -: line 1: stream did not contain valid UTF-8\n"),
-                CommandRunText.of(binary));
+    @Test
+    void shouldNameTheEncodingOfAnUnreadableList() {
+        final CommandRunText refusal =
+                new CommandRunText(1, "", "venation: -: line 1: is not text in UTF-8. Save the file as UTF-8\n");
+        for (final String suite : List.of("blake3", "sha3")) {
+            for (final Charset charset : List.of(StandardCharsets.ISO_8859_1, StandardCharsets.UTF_16LE)) {
+                final byte[] list = (ABC + "  B\u00FCro\n").getBytes(charset);
+                assertEquals(refusal, CommandRunText.of(CommandRun.withInput(list, "hash", "--suite", suite, "-c")));
+            }
+        }
     }
 
     @Test
     void shouldPrintSha3SumsAsSha3sumDoes() throws IOException, NoSuchAlgorithmException {
         final String abc = write("abc", "abc");
-        final String odd = write("a\\\n\uDCFF", "abc");
-        final String escaped = directory + "/a\\\\\\n\uDCFF";
+        final String odd = write("a\\\n\u00E9", "abc");
+        final String escaped = directory + "/a\\\\\\n\u00E9";
         assertEquals(
                 SHA3_ABC + "  " + abc + "\n\\" + SHA3_ABC + "  " + escaped + "\n",
                 CommandRun.of("hash", "--suite", "sha3", abc, odd).out());
@@ -294,7 +300,7 @@ class HashCommandTest {
                                 + "venation: WARNING: 1 line is improperly formatted\n"
                                 + "venation: WARNING: 1 listed file could not be read\n"
                                 + "venation: WARNING: 1 computed checksum did NOT match\n"),
-                CommandRunText.of(CommandRun.withInput(RawText.encode(lines), "hash", "--suite", "sha3", "-c")));
+                CommandRunText.of(CommandRun.withInput(lines.getBytes(UTF_8), "hash", "--suite", "sha3", "-c")));
 
         final CommandRun none = CommandRun.withInput("x\n".getBytes(UTF_8), "hash", "--suite", "sha3", "-c");
         assertEquals(
@@ -312,7 +318,7 @@ class HashCommandTest {
 
     private String write(final String name, final String content) throws IOException {
         final String file = directory + "/" + name;
-        Files.writeString(RawText.path(file), content);
+        Files.writeString(Path.of(file), content);
         return file;
     }
 

@@ -33,11 +33,7 @@ class SumPeerTest {
             "tab\tand\rreturn",
             "'quoted'",
             "-",
-            "\u00FCml\u00E4ut \uD83C\uDF3F",
-            "no\uDCFFutf\uDCE9",
-            "\uDCE2\uDC82",
-            "\uDCED\uDCB2\uDC80",
-            "replacement\uFFFD");
+            "\u00FCml\u00E4ut \uD83C\uDF3F");
 
     @TempDir
     private Path directory;
@@ -51,7 +47,7 @@ class SumPeerTest {
             final byte[] content = new byte[random.nextInt(200_000)];
             random.nextBytes(content);
             files.add(directory + "/" + name);
-            Files.write(RawText.path(files.getLast()), content);
+            Files.write(Path.of(files.getLast()), content);
         }
     }
 
@@ -59,7 +55,7 @@ class SumPeerTest {
     void shouldPrintWhatB3sumPrints() throws Exception {
         assumeB3sum();
         final List<String> inputs = new ArrayList<>(files);
-        inputs.add(5, directory + "/absent\uDCFF");
+        inputs.add(5, directory + "/absent");
         inputs.add(7, directory.toString());
         compare("b3sum", "hash", new byte[0], inputs);
         compare("b3sum", "hash", "input".getBytes(UTF_8), List.of());
@@ -85,7 +81,7 @@ class SumPeerTest {
         for (int round = 0; round < 40; round++) {
             final byte[] changed = sums.clone();
             for (int i = 0; i <= round; i++) {
-                changed[random.nextInt(changed.length)] = (byte) "\n\\ 0af\0gn\u007F".charAt(random.nextInt(10));
+                changed[random.nextInt(changed.length)] = (byte) "\n\\ 0afgn\u007F".charAt(random.nextInt(9));
             }
             // b3sum 1.2.0 rejects blank lines, CRLF and the escape of a CR.
             final String common = RawText.decode(changed)
@@ -124,7 +120,9 @@ class SumPeerTest {
         assertEquals(printable(expected.out()), printable(actual.out()), message);
         final String program = peer.split(" ")[0];
         assertEquals(
-                unescaped(expected.err().replaceAll("(?m)^(" + program + "|Error): ", "venation: ")),
+                unescaped(expected.err()
+                        .replaceAll("(?m)^(" + program + "|Error): ", "venation: ")
+                        .replace("stream did not contain valid UTF-8", "is not text in UTF-8. Save the file as UTF-8")),
                 unescaped(actual.err().replaceAll("venation: -: line \\d+: ", "venation: ")),
                 message);
         assertEquals(expected.exitCode(), actual.exitCode(), message);
