@@ -107,7 +107,7 @@ public final class InspectCommand implements VenationCommand {
         if (file.equals(STANDARD_INPUT)) {
             inspect(console.in());
         } else {
-            try (FileChannel channel = FileChannel.open(RawText.path(file), StandardOpenOption.READ)) {
+            try (FileChannel channel = FileChannel.open(Path.of(file), StandardOpenOption.READ)) {
                 inspect(channel);
             }
         }
@@ -206,7 +206,7 @@ public final class InspectCommand implements VenationCommand {
     private void printGap(final SegmentHeader segment) throws IOException {
         final Path directory = file.equals(STANDARD_INPUT)
                 ? null
-                : RawText.path(file).toAbsolutePath().getParent();
+                : Path.of(file).toAbsolutePath().getParent();
         for (final JournalGap gap : directory == null ? List.<JournalGap>of() : JournalGap.list(directory)) {
             if (gap.end() == segment.firstSequence()) {
                 console.line(

@@ -170,7 +170,7 @@ public final class SendCommand implements VenationCommand {
         if (source.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "SOURCE must not be empty");
         }
-        final Path from = SourcePaths.existing(RawText.path(source));
+        final Path from = SourcePaths.existing(Path.of(source));
         final SourceSize size = SourceSize.of(from, sendOptions, console, options.json());
         final SessionEndpoint receiver = receiver(size.frameLimit());
         final byte[] called = name == null ? SourcePaths.name(from) : RawText.encode(name);

@@ -11,20 +11,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** Provides the status of several streams of a link. An unreadable journal does not hide the others. */
 record LinkStreamsStatus(PageOption.Streams streams) implements Metrics.Source {
     @Override
     public void addTo(final Samples samples) throws IOException {
         for (final Map.Entry<String, Path> stream : streams.byName().entrySet()) {
-            samplesOf(stream.getValue())
-                    .values()
-                    .forEach((metric, values) -> values.forEach((labels, value) -> {
-                        final Map<String, String> withStream = new TreeMap<>(labels);
-                        withStream.put("stream", stream.getKey());
-                        samples.add(metric, withStream, value);
-                    }));
+            samples.addAll(samplesOf(stream.getValue()), "stream", stream.getKey());
         }
     }
 

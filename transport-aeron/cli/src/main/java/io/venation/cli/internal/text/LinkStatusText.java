@@ -131,7 +131,6 @@ public final class LinkStatusText {
         site.put("lag", lag(peer.lag()));
         site.put("in_epoch", peer.hasSeenEpoch());
         site.put("alert", orNull(peer.alert()));
-        site.put("lacks", orNull(peer.lacks()));
         return site;
     }
 

@@ -2,7 +2,6 @@ package io.venation.cli.internal.command.store;
 
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Json;
-import io.venation.cli.RawText;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.SourceSelection;
 import io.venation.cli.internal.option.StoredPath;
@@ -75,9 +74,6 @@ public final class SnapshotCreateCommand extends SingleStoreCommand {
     protected int run() throws IOException {
         if ((source == null) == (root == null)) {
             throw new ParameterException(spec().commandLine(), "Give either PATH or --root");
-        }
-        if (!RawText.isWellFormed(name)) {
-            throw new ParameterException(spec().commandLine(), "NAME must be UTF-8");
         }
         final long startNs = System.nanoTime();
         final Suite suite = source == null || isNetwork()

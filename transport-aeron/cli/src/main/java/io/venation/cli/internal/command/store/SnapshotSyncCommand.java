@@ -2,7 +2,6 @@ package io.venation.cli.internal.command.store;
 
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Json;
-import io.venation.cli.RawText;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.ConfigFile;
 import io.venation.cli.internal.option.HostPort;
@@ -218,7 +217,7 @@ public final class SnapshotSyncCommand extends StorageCommand {
         if (StoreSources.peer(source, network) != null) {
             return followPeer();
         }
-        final Path directory = RawText.path(source);
+        final Path directory = Path.of(source);
         SourcePaths.requireApart(SourcePaths.existing(directory), SourcePaths.target(target));
         final Suite sourceSuite = StoreOpener.suite(directory);
         final Suite suite = MappedFrameStore.suite(target).orElse(sourceSuite);
