@@ -9,6 +9,7 @@ import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.venation.cli.CommandFailure;
+import io.venation.cli.Json;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.text.CommandMetrics;
 import io.venation.cli.internal.text.StatusJson;
@@ -22,7 +23,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
@@ -73,14 +73,14 @@ public final class PageServer implements AutoCloseable {
     public record Content(
             String command,
             List<Metrics.Source> sources,
-            Supplier<Map<String, Object>> details,
+            Supplier<?> details,
             Gateway gateway,
             OriginalCheck original) {
         /** Creates the content for a command that is no link. */
         public Content(
                 final String command,
                 final List<Metrics.Source> sources,
-                final Supplier<Map<String, Object>> details,
+                final Supplier<?> details,
                 final Gateway gateway) {
             this(command, sources, details, gateway, null);
         }
@@ -99,7 +99,7 @@ public final class PageServer implements AutoCloseable {
     /** Null until the link has started. */
     private volatile AgentHealth health;
 
-    private volatile Supplier<Map<String, Object>> laterDetails = Map::of;
+    private volatile Supplier<?> laterDetails = Map::of;
 
     /** 0 if there is no page. */
     private volatile int port;
@@ -197,7 +197,7 @@ public final class PageServer implements AutoCloseable {
     }
 
     /** Adds fields to the status, from a source that starts after this server. */
-    public void addDetails(final Supplier<Map<String, Object>> details) {
+    public void addDetails(final Supplier<?> details) {
         laterDetails = details;
     }
 
@@ -273,10 +273,8 @@ public final class PageServer implements AutoCloseable {
     }
 
     private String status() {
-        final Map<String, Object> details =
-                new LinkedHashMap<>(content.details().get());
-        details.putAll(laterDetails.get());
-        return StatusJson.of(content.command(), metrics.read(), details);
+        record Details(@Json.Inline Object first, @Json.Inline Object later) {}
+        return StatusJson.of(content.command(), metrics.read(), new Details(content.details().get(), laterDetails.get()));
     }
 
     private static void sendContent(final HttpExchange exchange, final String type, final byte[] bytes)
