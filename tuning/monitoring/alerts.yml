@@ -118,12 +118,6 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} acknowledges Kafka's acks=all without a copy. Connect another site."
-      - alert: VenationLinkSiteOutdated
-        expr: venation_link_peer_outdated == 1
-        for: 15m
-        labels: {severity: info}
-        annotations:
-          summary: "The connection between {{ $labels.instance }} and {{ $labels.peer }} lacks guarantees. Update Venation at both."
       - alert: VenationLinkDeletesUnreplicated
         expr: increase(venation_link_unreplicated_deleted_total[1h]) > 0
         labels: {severity: critical}

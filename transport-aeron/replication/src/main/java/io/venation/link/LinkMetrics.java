@@ -125,7 +125,6 @@ public record LinkMetrics(Path directory) implements Metrics.Source {
         final Map<String, String> labels = Map.of(Samples.PEER, site.name());
         samples.add(Metric.LINK_PEER_ALERT, labels, peer.alert().isEmpty() ? 0 : 1);
         samples.add(Metric.LINK_PEER_IN_EPOCH, labels, peer.hasSeenEpoch() ? 1 : 0);
-        samples.add(Metric.LINK_PEER_OUTDATED, labels, peer.lacks().isEmpty() ? 0 : 1);
         if (peer.relation() == StreamStatus.Relation.NONE) {
             return;
         }
