@@ -11,6 +11,7 @@ import io.venation.journal.internal.JournalLock;
 import io.venation.journal.internal.ReadPosition;
 import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SharedPosition;
+import io.venation.link.internal.read.FrameCursor;
 import io.venation.link.internal.read.SharedReading;
 import io.venation.message.MessageLimits;
 import io.venation.store.StoreException;
@@ -23,7 +24,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
@@ -46,13 +47,21 @@ public final class LinkConsumer implements AutoCloseable {
     private StoreLock lock;
     private ConsumerFile file;
     private AutoCloseable reader;
-    private Supplier<ReadPosition> readerPosition;
+    /** Null without a reader. */
+    private FrameCursor cursor;
+
+    private LongSupplier readerNext;
     private boolean isShared;
 
     /** Null unless the consumer is shared and has a reader. */
     private SharedReading sharedReading;
 
     private boolean isClosed;
+
+    @FunctionalInterface
+    private interface Seek {
+        void to(long next) throws IOException;
+    }
 
     private LinkConsumer(final Path directory, final String name) throws IOException {
         this.directory = directory;
@@ -173,22 +182,7 @@ public final class LinkConsumer implements AutoCloseable {
         closeReader();
         final LinkMessageReader messages = LinkMessageReader.open(directory, limits);
         reader = messages;
-        final boolean isNew = !file.exists();
-        final Supplier<ReadPosition> position =
-                () -> new ReadPosition(messages.next(), messages.frames().generation());
-        if (isShared) {
-            final SharedPosition start = sharedStart();
-            messages.seek(start.next());
-            sharedReading = messages.frames().consumeFrom(sharedFile, start);
-            readerPosition = position;
-            return messages;
-        }
-        final ReadPosition start = start(position.get());
-        if (!isNew) {
-            messages.seek(start.next());
-        }
-        messages.frames().consumeFrom(start.generation());
-        readerPosition = position;
+        resume(messages.frames(), messages::next, messages::seek);
         return messages;
     }
 
@@ -198,27 +192,26 @@ public final class LinkConsumer implements AutoCloseable {
         final LinkReader frames = new LinkReader(directory, control.first(), Kernels.select());
         reader = frames;
         frames.frames().requireContent();
-        final Supplier<ReadPosition> position =
-                () -> new ReadPosition(frames.next(), frames.frames().generation());
-        if (isShared) {
-            final SharedPosition start = sharedStart();
-            frames.seek(start.next());
-            sharedReading = frames.frames().consumeFrom(sharedFile, start);
-            readerPosition = position;
-            return frames;
-        }
-        final ReadPosition start = start(position.get());
-        frames.seek(start.next());
-        frames.frames().consumeFrom(start.generation());
-        readerPosition = position;
+        resume(frames.frames(), frames::next, frames::seek);
         return frames;
     }
 
-    private ReadPosition start(final ReadPosition first) throws IOException {
-        if (!file.exists()) {
-            store(first);
+    /** Moves a new reader to the committed position. A new consumer commits the reader's position instead. */
+    private void resume(final FrameCursor frames, final LongSupplier next, final Seek seek) throws IOException {
+        if (isShared) {
+            final SharedPosition start = sharedStart();
+            seek.to(start.next());
+            sharedReading = frames.consumeFrom(sharedFile, start);
+        } else {
+            if (file.exists()) {
+                seek.to(requirePosition().next());
+            } else {
+                store(new ReadPosition(next.getAsLong(), frames.generation()));
+            }
+            frames.consumeFrom(requirePosition().generation());
         }
-        return requirePosition();
+        cursor = frames;
+        readerNext = next;
     }
 
     private ReadPosition requirePosition() throws IOException {
@@ -315,11 +308,11 @@ public final class LinkConsumer implements AutoCloseable {
     }
 
     private ReadPosition reached() {
-        if (readerPosition == null) {
+        if (cursor == null) {
             throw new IllegalStateException(
                     "consumer " + name + " has no open reader: call messages() or frames() first");
         }
-        return readerPosition.get();
+        return new ReadPosition(readerNext.getAsLong(), cursor.generation());
     }
 
     /**
@@ -407,7 +400,7 @@ public final class LinkConsumer implements AutoCloseable {
         }
         CloseHelper.quietClose(reader);
         reader = null;
-        readerPosition = null;
+        cursor = null;
         sharedReading = null;
     }
 

@@ -277,6 +277,21 @@ public final class LinkMessageReader implements AutoCloseable {
     }
 
     /**
+     * Returns whether the last poll has stopped at a frame that is damaged or lost, so that another site can repair it. That is false
+     * for a message that is too long, that the retention has deleted, or that lies in a recorded gap.
+     *
+     * @throws IOException if the disk fails.
+     */
+    public boolean isRepairable() throws IOException {
+        if (obstacle != NOT_KEPT) {
+            return obstacle == DAMAGED;
+        }
+        try (MessageSearch search = search()) {
+            return search.isMissing(frames.next());
+        }
+    }
+
+    /**
      * Continues with the first readable message after a negative result of the last poll. Does nothing after another result.
      *
      * @return the new value of {@link #next()}. It is unchanged if the journal has no later message yet.

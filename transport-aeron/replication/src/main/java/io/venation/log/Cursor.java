@@ -1,13 +1,11 @@
 package io.venation.log;
 
-import io.venation.hashing.Kernels;
 import io.venation.internal.CallGate;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.GapNote;
 import io.venation.link.LinkMessageReader;
-import io.venation.link.internal.read.MessageSearch;
 import io.venation.message.ControlledMessageHandler;
 import io.venation.message.ControlledMessageHandler.Action;
 import io.venation.message.MessageHandler;
@@ -231,7 +229,7 @@ public final class Cursor implements AutoCloseable {
         final String problem;
         if (code == LinkMessageReader.TOO_LONG) {
             problem = "is longer than " + log.settings.limits().maxLength() + " bytes. Raise the limit, or skip it";
-        } else if (code == LinkMessageReader.NOT_KEPT && !isMissing(reader.nextFrame())) {
+        } else if (!reader.isRepairable()) {
             problem = "is not kept at this site. Start at a later position, or skip to the next message that is";
         } else {
             damagedNs = awaitsRepair ? damagedNs : System.nanoTime();
@@ -244,12 +242,6 @@ public final class Cursor implements AutoCloseable {
         }
         awaitsRepair = false;
         throw new StoreException(log.directory, "message " + next + " " + problem);
-    }
-
-    private boolean isMissing(final long sequence) throws IOException {
-        try (MessageSearch search = new MessageSearch(log.directory, reader.control(), Kernels.select())) {
-            return search.isMissing(sequence);
-        }
     }
 
     /**

@@ -220,7 +220,7 @@ public final class Log {
         }
         if (state.role().leads() && control.expectedEnd() <= control.durable()) {
             final long durable = control.durable();
-            final StreamEnd end = endBefore(control, durable);
+            final StreamEnd end = MessageSearch.endBefore(directory, control, durable);
             if (end.sequence() == durable && end.number() < position.number()) {
                 throw new RewoundException(
                         directory,
@@ -229,12 +229,6 @@ public final class Log {
             }
         }
         return Position.of(state, position.number());
-    }
-
-    private StreamEnd endBefore(final JournalControl control, final long sequence) throws IOException {
-        try (MessageSearch search = new MessageSearch(directory, control, Kernels.select())) {
-            return search.endBefore(sequence);
-        }
     }
 
     /**
@@ -262,7 +256,8 @@ public final class Log {
         final JournalControl control = keeper.findControl();
         while (control != null) {
             final Position end = Position.of(control.state(), 0)
-                    .at(endBefore(control, Watermark.of(control)).number());
+                    .at(MessageSearch.endBefore(directory, control, Watermark.of(control))
+                            .number());
             if (end.isInEpoch(control.state())) {
                 return end;
             }

@@ -32,8 +32,8 @@ final class Offsets {
         if (!progress.leads() || topic.control.expectedEnd() > written) {
             return Long.MAX_VALUE;
         }
-        try (MessageSearch search = topic.search()) {
-            final StreamEnd end = search.endBefore(written);
+        try {
+            final StreamEnd end = MessageSearch.endBefore(topic.directory, topic.control, written);
             return end.sequence() == written ? end.number() : Long.MAX_VALUE;
         } catch (final IOException e) {
             throw topic.storageError(e);

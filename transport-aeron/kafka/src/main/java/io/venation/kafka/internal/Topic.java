@@ -188,14 +188,10 @@ final class Topic implements AutoCloseable {
 
     private MessageSearch openSearch() {
         if (search == null) {
-            search = search();
+            search = new MessageSearch(directory, control, Kernels.select());
             searchNs = System.nanoTime();
         }
         return search;
-    }
-
-    MessageSearch search() {
-        return new MessageSearch(directory, control, Kernels.select());
     }
 
     /** Logs an error, and returns that for the client. */
@@ -259,7 +255,7 @@ final class Topic implements AutoCloseable {
         }
     }
 
-    /** Waits until a condition holds for one of the topics, a time has come, or the client has left. Other threads test the condition too. */
+    /** Lets a consumer wait until a condition holds for one of the topics, a time has come, or it has left. Other threads test the condition too. */
     static void await(
             final List<Topic> topics, final Predicate<Topic> isOver, final long deadlineNs, final Client client) {
         topics.forEach(topic -> topic.waiting.put(Thread.currentThread(), isOver));

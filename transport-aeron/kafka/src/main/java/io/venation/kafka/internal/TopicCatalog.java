@@ -1,6 +1,5 @@
 package io.venation.kafka.internal;
 
-import io.venation.hashing.Kernels;
 import io.venation.internal.Loops;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.StreamSettings;
@@ -104,9 +103,8 @@ final class TopicCatalog implements AutoCloseable {
 
     /** Damaged or missing frames can have had some. */
     private static boolean hasRecords(final Path directory) {
-        try (JournalControl control = JournalControl.open(directory);
-                MessageSearch search = new MessageSearch(directory, control, Kernels.select())) {
-            final StreamEnd end = search.endBefore(control.written());
+        try (JournalControl control = JournalControl.open(directory)) {
+            final StreamEnd end = MessageSearch.endBefore(directory, control, control.written());
             return end.number() > 0 || end.sequence() < Math.max(control.written(), control.expectedEnd());
         } catch (final IOException _) {
             return JournalSearch.isJournal(directory);

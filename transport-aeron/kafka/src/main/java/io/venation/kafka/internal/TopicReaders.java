@@ -2,7 +2,6 @@ package io.venation.kafka.internal;
 
 import io.venation.link.LinkMessageReader;
 import io.venation.link.internal.batch.TimeSearch;
-import io.venation.link.internal.read.MessageSearch;
 import io.venation.message.MessageLimits;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -114,12 +113,10 @@ final class TopicReaders implements AutoCloseable {
         if (reader.nextFrame() < topic.control.first()) {
             return Errors.OFFSET_OUT_OF_RANGE.exception();
         }
-        try (MessageSearch search = topic.search()) {
-            if (code != LinkMessageReader.TOO_LONG && search.isMissing(reader.nextFrame())) {
-                return topic.storageError(new IOException("offset " + offset
-                        + " is damaged or missing. Another site repairs it. Otherwise run: venation link verify "
-                        + topic.directory));
-            }
+        if (reader.isRepairable()) {
+            return topic.storageError(new IOException("offset " + offset
+                    + " is damaged or missing. Another site repairs it. Otherwise run: venation link verify "
+                    + topic.directory));
         }
         topic.events.report(topic.name + ": offset " + offset
                 + (code == LinkMessageReader.TOO_LONG ? " is longer than 16 MiB" : " lies in a recorded gap")

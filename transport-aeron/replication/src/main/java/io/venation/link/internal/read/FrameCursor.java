@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 
 /**
- * Walks through the verified frames of a journal, for the readers of bytes and of messages. At the end of each segment and of the
+ * Walks through the verified frames of a journal. Each reader of a link, of bytes or of messages, stands on one. At the end of each segment and of the
  * journal, it compares the head of their receipt chain with the recorded one.
  *
  * <p>One thread. Allocates nothing between segments of the journal.

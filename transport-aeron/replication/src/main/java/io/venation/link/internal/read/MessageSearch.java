@@ -2,6 +2,7 @@ package io.venation.link.internal.read;
 
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
+import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.link.Compression;
@@ -56,6 +57,14 @@ public final class MessageSearch implements AutoCloseable {
         this.control = control;
         journal = new JournalReader(directory, control, kernels);
         verifier = new FrameVerifier(kernels, control.header().suite());
+    }
+
+    /** Does the same as {@link #endBefore(long)}, for a caller that searches only once. */
+    public static StreamEnd endBefore(final Path directory, final JournalControl control, final long sequence)
+            throws IOException {
+        try (MessageSearch search = new MessageSearch(directory, control, Kernels.select())) {
+            return search.endBefore(sequence);
+        }
     }
 
     /** Returns the frames of a message, or null if its last frame is unwritten, deleted or damaged. The others are not checked. */
