@@ -9,9 +9,9 @@ import io.venation.journal.Retention;
 import io.venation.journal.StreamContent;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.write.CommitTracker.Outcome;
-import io.venation.link.internal.write.JournalWriter;
+import io.venation.link.internal.write.MessageWriter;
 import io.venation.link.internal.write.Originals;
-import io.venation.link.internal.write.WriterThreads;
+import io.venation.link.internal.write.WriterOptions;
 import io.venation.message.MessageClaim;
 import io.venation.message.MessageLimits;
 import io.venation.message.MessagePublisher;
@@ -25,8 +25,6 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
-import org.agrona.concurrent.SystemNanoClock;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes messages to the journal of a stream. A site in any process sends it to other sites.
@@ -53,44 +51,12 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
     /** Means that no message has a position. */
     public static final long NO_POSITION = MessageLayout.NO_POSITION;
 
-    private static final int QUEUE_LENGTH = 2 << 20;
-
-    private final int maxLength;
-    private final WriterThreads threads;
-    private final JournalWriter writer;
+    private final MessageWriter writer;
     private final MessageSender sender;
-    private boolean isClosed;
 
-    private LinkMessageWriter(
-            final Path directory,
-            final Acknowledgement acknowledgement,
-            final Retention retention,
-            final MessageLimits limits,
-            final Compression compression)
-            throws IOException {
-        maxLength = limits.maxLength();
-        threads = new WriterThreads(this::onError);
-        writer = new JournalWriter(
-                directory,
-                acknowledgement,
-                retention,
-                compression,
-                false,
-                new MessageSender.Options(
-                        maxLength, QUEUE_LENGTH, false, SystemNanoClock.INSTANCE, SystemEpochClock.INSTANCE),
-                threads.writing,
-                threads::wake);
+    private LinkMessageWriter(final MessageWriter writer) {
+        this.writer = writer;
         sender = writer.sender;
-        threads.start(directory, writer, acknowledgement, () -> {});
-        final long aheadMs = writer.recovered.timeMs() - SystemEpochClock.INSTANCE.time();
-        if (aheadMs > StreamStatus.CLOCK_TOLERANCE_MS) {
-            LoggerFactory.getLogger(LinkMessageWriter.class)
-                    .warn("{}: {}", directory, StreamStatus.clockWarning(aheadMs));
-        }
-    }
-
-    private void onError(final Throwable error) {
-        writer.onError(error);
     }
 
     /** Calls {@link #open(Path, Acknowledgement, Retention, MessageLimits)} with the limits of the system properties. */
@@ -116,13 +82,12 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
             final Retention retention,
             final MessageLimits limits)
             throws IOException {
-        Objects.requireNonNull(retention, "retention");
-        return new LinkMessageWriter(directory, acknowledgement, retention, limits, null);
+        return new LinkMessageWriter(
+                MessageWriter.open(directory, WriterOptions.ofProgram(acknowledgement, retention), null, limits));
     }
 
     /**
-     * Opens a journal as above, and sets the compression of the stream. The stream remembers it at all sites. From its first compression on,
-     * release 0.1.1 can neither read nor copy it.
+     * Opens a journal as above, and sets the compression of the stream. The stream remembers it at all sites.
      *
      * @param directory       of the journal.
      * @param acknowledgement what an acknowledged message survives.
@@ -139,9 +104,9 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
             final MessageLimits limits,
             final Compression compression)
             throws IOException {
-        Objects.requireNonNull(retention, "retention");
-        return new LinkMessageWriter(
-                directory, acknowledgement, retention, limits, Objects.requireNonNull(compression, "compression"));
+        Objects.requireNonNull(compression, "compression");
+        return new LinkMessageWriter(MessageWriter.open(
+                directory, WriterOptions.ofProgram(acknowledgement, retention), compression, limits));
     }
 
     /** Returns the compression of this writer's messages. */
@@ -199,7 +164,7 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
 
     @Override
     public int maxMessageLength() {
-        return maxLength;
+        return writer.maxLength;
     }
 
     /** Returns the last position that was durable in the journal when this writer opened it, or {@link #NO_POSITION}. */
@@ -238,11 +203,6 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
         return writer.tracker.acknowledgedCount();
     }
 
-    /** Returns the number of the first message that would not survive the end of this process, whatever the {@link Acknowledgement} is. */
-    public long writtenCount() {
-        return writer.tracker.writtenCount();
-    }
-
     /** Returns whether offers return {@link ResultCode#CLOSED}, after {@link #close()}, a change of the role or an unexpected error. */
     public boolean isClosed() {
         return sender.isClosed();
@@ -255,7 +215,7 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
 
     /** Returns 0, or {@link ResultCode#DISK_FULL} or {@link ResultCode#DISK_FAILED} while accepted messages cannot be written. */
     public long diskState() {
-        return writer.outlet.state();
+        return writer.diskState();
     }
 
     /** Returns why the writer has closed itself, or why written messages do not become durable, or null. It repeats a failed fsync every second. */
@@ -276,13 +236,7 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
      *                     The journal is released in this case too.
      */
     @Override
-    public synchronized void close() throws IOException {
-        if (isClosed) {
-            return;
-        }
-        isClosed = true;
-        sender.closeInput();
-        threads.close();
+    public void close() throws IOException {
         writer.close();
     }
 }

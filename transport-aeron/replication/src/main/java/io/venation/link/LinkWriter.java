@@ -1,28 +1,17 @@
 package io.venation.link;
 
-import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
-import io.venation.internal.CallGate;
-import io.venation.internal.DirectMemory;
-import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalCommit;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalReader;
 import io.venation.journal.Retention;
-import io.venation.journal.StreamContent;
-import io.venation.link.internal.write.CommitTracker;
-import io.venation.link.internal.write.Originals;
-import io.venation.seal.FrameSealer;
+import io.venation.link.internal.write.ByteWriter;
+import io.venation.link.internal.write.WriterOptions;
+import io.venation.link.internal.write.WriterOptions.Owner;
+import io.venation.link.internal.write.WriterOptions.Threading;
 import io.venation.seal.ResultCode;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Objects;
-import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.SystemEpochClock;
-import org.agrona.concurrent.SystemNanoClock;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Writes to the journal of a byte stream. A site in any process sends it to other sites. For messages, use
@@ -33,29 +22,12 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class LinkWriter implements AutoCloseable {
     /** The largest number of bytes that one call of {@link #offerBytes} writes: 16 full frames. */
-    public static final int BATCH_LENGTH = JournalReader.BATCH_LIMIT * LatticeFrame.LENGTH;
+    public static final int BATCH_LENGTH = ByteWriter.BATCH_LENGTH;
 
-    private static final int STRIDE = SealedFrameLayout.STRIDE;
+    private final ByteWriter writer;
 
-    private final FrameJournal journal;
-    private final JournalCommit commit;
-    private final FrameSealer sealer;
-    private final CommitTracker tracker;
-    private final UnsafeBuffer frames = DirectMemory.allocate(JournalReader.BATCH_LIMIT * STRIDE);
-    private final CallGate gate = new CallGate(() -> DirectMemory.free(frames));
-    private final int[] payloadLengths = new int[JournalReader.BATCH_LIMIT];
-
-    private LinkWriter(
-            final FrameJournal journal,
-            final FrameKernels kernels,
-            final Acknowledgement acknowledgement,
-            final Retention retention)
-            throws IOException {
-        this.journal = journal;
-        tracker = new CommitTracker(journal.control(), acknowledgement);
-        commit = new JournalCommit(journal, retention, SystemNanoClock.INSTANCE);
-        commit.holdWhile(tracker::holdsSwitchover);
-        sealer = new FrameSealer(kernels, journal.suite(), true);
+    private LinkWriter(final ByteWriter writer) {
+        this.writer = writer;
     }
 
     /**
@@ -75,19 +47,13 @@ public final class LinkWriter implements AutoCloseable {
             final Acknowledgement acknowledgement,
             final Retention retention)
             throws IOException {
-        final FrameJournal journal = Originals.open(directory, kernels, SystemEpochClock.INSTANCE, StreamContent.BYTES);
-        try {
-            Originals.requireSites(journal.control(), acknowledgement);
-        } catch (final IOException e) {
-            CloseHelper.quietClose(journal);
-            throw e;
-        }
-        return new LinkWriter(journal, kernels, acknowledgement, retention);
+        return new LinkWriter(new ByteWriter(
+                directory, new WriterOptions(Owner.PROGRAM, acknowledgement, retention, Threading.NONE), kernels));
     }
 
     /** Returns the positions of the journal. */
     public JournalControl control() {
-        return journal.control();
+        return writer.journal.control();
     }
 
     /**
@@ -102,13 +68,7 @@ public final class LinkWriter implements AutoCloseable {
      * @throws IndexOutOfBoundsException if the buffer is too short.
      */
     public long offer(final DirectBuffer buffer, final int offset, final int length) {
-        if (length < 0 || length > LatticeFrame.LENGTH) {
-            throw new IllegalArgumentException("length=" + length + ": must be 0.." + LatticeFrame.LENGTH);
-        }
-        Objects.checkFromIndexSize(offset, length, buffer.capacity());
-        final long sequence = journal.next();
-        final long result = append(buffer, offset, length, 1);
-        return result < 0 ? result : sequence;
+        return writer.offer(buffer, offset, length);
     }
 
     /**
@@ -123,32 +83,7 @@ public final class LinkWriter implements AutoCloseable {
      * @throws IndexOutOfBoundsException if the buffer is too short.
      */
     public long offerBytes(final DirectBuffer buffer, final int offset, final int length) {
-        Objects.checkFromIndexSize(offset, length, buffer.capacity());
-        if (length == 0) {
-            return 0;
-        }
-        final int batchLength = Math.min(length, BATCH_LENGTH);
-        final long first = journal.next();
-        final long result = append(buffer, offset, batchLength, Math.ceilDiv(batchLength, LatticeFrame.LENGTH));
-        final long frameCount = journal.next() - first;
-        return frameCount == 0 ? result : Math.min(batchLength, frameCount * LatticeFrame.LENGTH);
-    }
-
-    private long append(final DirectBuffer buffer, final int offset, final int length, final int frameCount) {
-        if (!gate.enter()) {
-            return ResultCode.CLOSED;
-        }
-        try {
-            for (int i = 0; i < frameCount; i++) {
-                final int done = i * LatticeFrame.LENGTH;
-                payloadLengths[i] = Math.min(LatticeFrame.LENGTH, length - done);
-                frames.putBytes(i * STRIDE + SealedFrameLayout.FRAME_OFFSET, buffer, offset + done, payloadLengths[i]);
-            }
-            sealer.seal(frames.addressOffset(), STRIDE, frameCount, journal.next(), payloadLengths);
-            return journal.append(frames.addressOffset(), STRIDE, frameCount);
-        } finally {
-            gate.leave();
-        }
+        return writer.offerBytes(buffer, offset, length);
     }
 
     /**
@@ -158,7 +93,7 @@ public final class LinkWriter implements AutoCloseable {
      * @return the same agent at each call.
      */
     public JournalCommit commit() {
-        return commit;
+        return writer.agent;
     }
 
     /**
@@ -168,7 +103,7 @@ public final class LinkWriter implements AutoCloseable {
      *     before this writer was opened.
      */
     public long acknowledged() {
-        return tracker.acknowledgedCount();
+        return writer.tracker.acknowledgedCount();
     }
 
     /**
@@ -178,10 +113,6 @@ public final class LinkWriter implements AutoCloseable {
      */
     @Override
     public void close() throws IOException {
-        gate.close();
-        journal.close();
-        if (commit.isStopped()) {
-            throw new IOException(commit.failure().getMessage(), commit.failure());
-        }
+        writer.close();
     }
 }

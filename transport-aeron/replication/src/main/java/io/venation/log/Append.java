@@ -1,87 +1,79 @@
 package io.venation.log;
 
+import io.venation.link.internal.write.CommitTracker;
+import io.venation.link.internal.write.CommitTracker.Goal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongFunction;
 
 /**
- * The future of an accepted message. A thread that completes a future runs its callbacks, so no thread of the link does that. It only
- * {@linkplain #decide decides} the outcome. A thread that waits in {@link #get()} or {@link #join()} then completes the future itself, which
- * saves a hand-over to another thread. Any thread.
+ * The future of an accepted message. A thread that completes a future runs its callbacks, so no thread of the link does that. A thread
+ * that waits in {@link #get()} or {@link #join()} completes the future itself, which saves a hand-over to another thread. Any thread.
  */
 final class Append extends CompletableFuture<Long> {
     final long number;
     final long deadlineNs;
+    /** Is set before another thread sees the future. */
+    long ticket;
+    /** If it is true after the future has become {@linkplain #isDue due}, the waiting thread completes it. */
+    volatile boolean isAwaited;
 
-    private final Runnable settle;
-    private final AtomicReference<Thread> waiter = new AtomicReference<>();
-    private InDoubtException doubt;
-    /** Its write publishes {@link #doubt}. */
-    private volatile boolean isDecided;
+    private final CommitTracker tracker;
+    private final LongFunction<InDoubtException> doubt;
 
-    /** Creates a future whose waiter runs {@code settle} whenever it is woken. That action decides the outcomes that are known. */
-    Append(final long number, final long deadlineNs, final Runnable settle) {
+    /** Creates a future. The function returns the failure of a message with a number. */
+    Append(
+            final long number,
+            final long deadlineNs,
+            final CommitTracker tracker,
+            final LongFunction<InDoubtException> doubt) {
         this.number = number;
         this.deadlineNs = deadlineNs;
-        this.settle = settle;
+        this.tracker = tracker;
+        this.doubt = doubt;
     }
 
-    /** Sets the outcome, which is an acknowledgement if the argument is null. Returns false if another thread must {@link #publish} it. */
-    boolean decide(final InDoubtException failure) {
-        doubt = failure;
-        isDecided = true;
-        return wake();
+    /** Returns whether the message has an outcome, or its time is over. */
+    boolean isDue() {
+        return !tracker.isPending(ticket) || System.nanoTime() - deadlineNs >= 0;
     }
 
-    /** Returns false if no thread waits. */
-    boolean wake() {
-        final Thread thread = waiter.get();
-        if (thread != null && !thread.equals(Thread.currentThread())) {
-            LockSupport.unpark(thread);
-        }
-        return thread != null;
-    }
-
-    /** Completes the future, and runs its callbacks. Idempotent. */
+    /** Completes a future that is due, and runs its callbacks. Idempotent. */
     void publish() {
-        if (doubt == null) {
+        if (tracker.isAcknowledged(ticket)) {
             complete(number);
         } else {
-            completeExceptionally(doubt);
+            completeExceptionally(doubt.apply(number));
         }
     }
 
     /** Returns early after an interrupt, and at once if the future has callbacks or another waiter. The caller then waits as usual. */
     private void await(final long timeoutNs) {
-        final Thread thread = Thread.currentThread();
-        if (isDone() || getNumberOfDependents() > 0 || !waiter.compareAndSet(null, thread)) {
+        if (isDone() || getNumberOfDependents() > 0) {
             return;
         }
-        final long startNs = System.nanoTime();
+        final Thread thread = Thread.currentThread();
+        isAwaited = true;
         try {
-            final CompletableFuture<Long> _ = whenComplete((_, _) -> wake()); // the application can cancel it
-            for (long ns = 0; isOpen() && ns < timeoutNs; ns = System.nanoTime() - startNs) {
-                settle.run();
-                if (isOpen()) {
-                    LockSupport.parkNanos(timeoutNs - ns);
+            final CompletableFuture<Long> _ = whenComplete((_, _) -> {
+                if (!thread.equals(Thread.currentThread())) { // the application can cancel it
+                    LockSupport.unpark(thread);
                 }
-            }
+            });
+            tracker.await(Goal.ACKNOWLEDGED, ticket, Math.min(timeoutNs, deadlineNs - System.nanoTime()), this::isDone);
+        } catch (final InterruptedException _) {
+            thread.interrupt();
         } finally {
-            waiter.set(null);
-            if (!isDecided) {
-                settle.run(); // the last signal can have woken this thread alone
+            if (!isDue()) {
+                isAwaited = false;
             }
-            if (isDecided) {
+            if (isDue()) {
                 publish();
             }
         }
-    }
-
-    private boolean isOpen() {
-        return !isDecided && !isDone() && !Thread.currentThread().isInterrupted();
     }
 
     @Override

@@ -1,120 +1,95 @@
 package io.venation.log;
 
-import io.venation.journal.JournalControl;
-import io.venation.journal.Retention;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
-import io.venation.journal.internal.control.ControlSignal;
 import io.venation.link.Acknowledgement;
-import io.venation.link.Compression;
 import io.venation.link.internal.write.JournalWriter;
-import io.venation.link.internal.write.Originals;
-import io.venation.link.internal.write.WriterThreads;
-import io.venation.message.internal.MessageSender;
+import io.venation.link.internal.write.MessageWriter;
+import io.venation.link.internal.write.WriterListener;
+import io.venation.link.internal.write.WriterOptions;
+import io.venation.link.internal.write.WriterOptions.Owner;
+import io.venation.link.internal.write.WriterOptions.Threading;
 import io.venation.message.internal.StreamEnd;
 import io.venation.seal.ResultCode;
-import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongFunction;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.SystemEpochClock;
-import org.agrona.concurrent.SystemNanoClock;
 
 /** Holds the journal of a log as its only writer, within one epoch. So it knows the number of each message at its offer. Any thread. */
-final class Appender implements AutoCloseable {
-    private static final int QUEUE_LENGTH = 2 << 20;
+final class Appender implements WriterListener, AutoCloseable {
     /** Limits the memory of the futures while another site is away. */
     private static final int PENDING_LIMIT = 1 << 18;
-
-    final PendingAppends pending;
 
     private final Path directory;
     private final Settings settings;
     private final Runnable wakeOwner;
-    private final boolean hasBlocks;
-    private final WriterThreads threads = new WriterThreads(this::onError);
-    private final JournalWriter writer;
+    private final MessageWriter writer;
     private final Position start;
-    private final ControlSignal signal;
-    private final ControlSignal.Listener listener = this::onChange;
+    private final PendingAppends pending;
+    private final LongFunction<InDoubtException> doubt = this::doubt;
     private final Signal room = new Signal();
     private final ReentrantLock lock = new ReentrantLock();
     private long next;
 
-    /** Opens the journal. The appender runs {@code wakeOwner} when it has stopped, or when {@link #pending} needs a thread. */
-    Appender(final Path directory, final JournalControl control, final Settings settings, final Runnable wakeOwner)
-            throws IOException {
+    /** Opens the journal. The appender runs {@code wakeOwner} when it has stopped, or when it needs a call of {@link #settle}. */
+    Appender(final Path directory, final Settings settings, final Runnable wakeOwner) throws IOException {
         this.directory = directory;
         this.settings = settings;
         this.wakeOwner = wakeOwner;
-        hasBlocks = settings.compression() != null || control.hasBlocks() || !control.isContentDecided();
-        writer = new JournalWriter(
+        writer = new MessageWriter(
                 directory,
-                settings.acknowledgement(),
-                Retention.ALL, // the site applies its own
-                settings.compression() == null && hasBlocks && !control.hasBlocks()
-                        ? Compression.NONE
-                        : settings.compression(),
-                hasBlocks,
-                new MessageSender.Options(
-                        settings.limits().maxLength(),
-                        QUEUE_LENGTH,
-                        false,
-                        SystemNanoClock.INSTANCE,
-                        SystemEpochClock.INSTANCE),
-                threads.writing,
-                this::onWritten);
+                WriterOptions.ofSite(Owner.LOG, settings.acknowledgement(), Threading.OWN),
+                settings.compression(),
+                MessageWriter.queue(settings.limits().maxLength(), MessageWriter.QUEUE_LENGTH));
         try {
-            final SiteState state = writer.journal.control().state();
-            if (!Originals.isRequired(state, settings.acknowledgement())) {
-                throw new StoreException(
-                        directory, "cannot record its acknowledgement, because the disk is full. Free space");
-            }
             next = writer.recovered.number();
-            start = Position.of(state, next);
-            pending =
-                    new PendingAppends(writer.tracker, settings.timeoutNs(), this::doubt, wakeOwner, this::onProgress);
-            signal = writer.journal.control().signal();
-            threads.start(directory, writer, settings.acknowledgement(), this::onCommit);
-        } catch (final IOException | RuntimeException | Error e) {
-            CloseHelper.quietCloseAll(threads, writer);
+            start = Position.of(writer.journal.control().state(), next);
+            pending = new PendingAppends(next);
+            writer.start(this);
+        } catch (final RuntimeException | Error e) {
+            CloseHelper.quietClose(writer);
             throw e;
         }
-        signal.add(listener);
     }
 
-    /** Runs in a thread that holds the sender, which can be before the constructor has ended. */
-    private void onWritten() {
-        threads.wake();
+    @Override
+    public void onWritten() {
         room.send();
-        if (pending != null && settings.acknowledgement() instanceof Acknowledgement.Written) {
-            pending.signal();
-        }
     }
 
-    private void onChange(final ControlSignal.Change change) {
-        if (change == ControlSignal.Change.CONFIRMED) {
-            pending.signal();
-        }
-    }
-
-    private void onCommit() {
-        pending.signalAndSettle();
-        onProgress();
-    }
-
-    private void onProgress() {
+    @Override
+    public void onOutcomes() {
+        pending.settle();
         room.send();
         if (isStopping()) {
             wakeOwner.run();
         }
     }
 
-    private void onError(final Throwable error) {
-        writer.onError(error);
+    @Override
+    public void onUnawaitedNews() {
+        if (pending.oldest() != null) {
+            wakeOwner.run();
+        }
+    }
+
+    @Override
+    public void onError(final Throwable error) {
         wakeOwner.run();
+    }
+
+    /** Has the futures completed whose outcome is known now, or whose time is over. */
+    void settle() {
+        writer.tracker.update();
+    }
+
+    /** Returns the time until {@link #settle} must run again without a signal. */
+    long patienceNs() {
+        final Append oldest = pending.oldest();
+        return oldest == null ? settings.timeoutNs() : oldest.deadlineNs - System.nanoTime();
     }
 
     /** Returns the end of the journal before the first append. */
@@ -132,10 +107,6 @@ final class Appender implements AutoCloseable {
      * @return null if the appender has stopped.
      */
     Append append(final Draft draft, final long deadlineNs) throws NotStoredException, InterruptedException {
-        if (draft.entries() != null && !hasBlocks) {
-            throw refusal("another writer has begun this stream in a format without keys and headers."
-                    + " Update all sites and readers of release 0.1.1, then set a compression in the site's builder");
-        }
         final SiteState state;
         try {
             state = writer.journal.control().state();
@@ -156,23 +127,28 @@ final class Appender implements AutoCloseable {
         if (!lock.tryLock() && !lock.tryLock(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
             throw refusal(ResultCode.BACK_PRESSURED);
         }
+        final Append append;
         try {
-            return offer(draft, deadlineNs);
+            append = offer(draft, deadlineNs);
         } finally {
             lock.unlock();
-            pending.catchUp();
         }
+        if (append != null) {
+            writer.tracker.catchUp(append.ticket);
+        }
+        return append;
     }
 
     private Append offer(final Draft draft, final long deadlineNs) throws NotStoredException, InterruptedException {
         while (!isStopping()) {
             final long seen = room.count();
-            final Append append = pending.prepare(next);
+            final Append append = new Append(next, System.nanoTime() + settings.timeoutNs(), writer.tracker, doubt);
             final long ticket = next - pending.firstOpen() < PENDING_LIMIT
                     ? draft.offerTo(writer.sender)
                     : ResultCode.BACK_PRESSURED;
             if (ticket >= 0) {
                 next++;
+                append.ticket = ticket;
                 pending.add(append);
                 return append;
             }
@@ -187,15 +163,11 @@ final class Appender implements AutoCloseable {
         return refusal(
                 code == ResultCode.BACK_PRESSURED
                         ? "the queue has stayed full for " + settings.timeout() + ". " + advice()
-                        : diskProblem(code));
+                        : JournalWriter.diskProblem(code));
     }
 
     private NotStoredException refusal(final String reason) {
         return new NotStoredException(directory, reason, writer.failure());
-    }
-
-    private static String diskProblem(final long code) {
-        return code == ResultCode.DISK_FULL ? "the disk is full. Free space" : "the disk has failed. Repair it";
     }
 
     private String advice() {
@@ -207,8 +179,8 @@ final class Appender implements AutoCloseable {
         final String reason;
         if (failure != null) {
             reason = "of this error: " + failure.getMessage();
-        } else if (writer.outlet.state() < 0) {
-            reason = diskProblem(writer.outlet.state());
+        } else if (writer.diskState() < 0) {
+            reason = JournalWriter.diskProblem(writer.diskState());
         } else if (writer.tracker.isClosed()) {
             reason = "the writer was closed before its acknowledgement";
         } else {
@@ -219,28 +191,27 @@ final class Appender implements AutoCloseable {
 
     /** Refuses further messages. The accepted ones can still be acknowledged. */
     void stop() {
-        writer.sender.closeInput();
+        writer.closeInput();
         room.send();
     }
 
     boolean isStopping() {
-        return writer.sender.isClosed();
+        return writer.isClosed();
     }
 
     /** Returns whether an append of a stopped appender can still be acknowledged. */
     boolean hasHope() {
-        return !writer.tracker.isClosed() && (lock.isLocked() || !pending.isEmpty());
+        return !writer.tracker.isClosed() && (lock.isLocked() || pending.oldest() != null);
     }
 
     /** Releases the journal. The appends without an acknowledgement are then in doubt. */
     @Override
     public void close() throws IOException {
         stop();
-        signal.remove(listener);
-        try (writer) {
-            threads.close();
+        try {
+            writer.close();
         } finally {
-            pending.signalAndSettle();
+            settle();
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.venation.log;
 
-import io.venation.hashing.Kernels;
 import io.venation.internal.Loops;
 import io.venation.internal.Timers;
 import io.venation.internal.WakingThread;
@@ -12,6 +11,7 @@ import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlSignal;
 import io.venation.link.internal.aeron.LinkThread;
 import io.venation.link.internal.read.MessageSearch;
+import io.venation.message.internal.StreamEnd;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -204,7 +204,7 @@ final class Keeper implements AutoCloseable {
         }
         final SiteState state = control.state();
         if (appender != null) {
-            appender.pending.settle();
+            appender.settle();
             if (!state.isWritable() || appender.isStopping()) {
                 appender.stop();
                 enter(state.isWritable() ? NO_WRITER : NOT_ORIGINAL);
@@ -226,7 +226,7 @@ final class Keeper implements AutoCloseable {
             enter(UNCONFIRMED); // first, so that a confirmation wakes this thread
             enter(isConfirmed() ? new Open(appender) : UNCONFIRMED);
         }
-        return Timers.ns(appender == null ? CHECK_NS : Math.min(CHECK_NS, appender.pending.patienceNs()));
+        return Timers.ns(appender == null ? CHECK_NS : Math.min(CHECK_NS, appender.patienceNs()));
     }
 
     /** Returns false if the directory has no journal. */
@@ -271,7 +271,7 @@ final class Keeper implements AutoCloseable {
             openedNs = System.nanoTime() - CHECK_NS;
             enter(NO_WRITER);
         }
-        appender = new Appender(directory, control, settings, thread::wake);
+        appender = new Appender(directory, settings, thread::wake);
         openedNs = System.nanoTime();
         return true;
     }
@@ -279,12 +279,9 @@ final class Keeper implements AutoCloseable {
     /** Returns whether the cursors get all messages of earlier writers. Otherwise the application would miss some that it has answered. */
     private boolean isConfirmed() throws IOException {
         final long watermark = Watermark.of(control);
-        if (watermark >= appender.recovered().sequence()) {
-            return true;
-        }
-        try (MessageSearch search = new MessageSearch(directory, control, Kernels.select())) {
-            return search.endBefore(watermark).number() >= appender.recovered().number();
-        }
+        final StreamEnd end = appender.recovered();
+        return watermark >= end.sequence()
+                || MessageSearch.endBefore(directory, control, watermark).number() >= end.number();
     }
 
     private void enter(final Phase next) {
@@ -300,9 +297,9 @@ final class Keeper implements AutoCloseable {
         final long deadlineNs = System.nanoTime() + settings.closeTimeoutNs();
         if (appender != null) {
             appender.stop();
-            for (appender.pending.settle();
+            for (appender.settle();
                     appender.hasHope() && deadlineNs - System.nanoTime() > 0;
-                    appender.pending.settle()) {
+                    appender.settle()) {
                 LockSupport.parkNanos(Math.min(ABSENT_NS, deadlineNs - System.nanoTime()));
             }
         }

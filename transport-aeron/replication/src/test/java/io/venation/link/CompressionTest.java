@@ -163,19 +163,6 @@ final class CompressionTest {
     }
 
     @Test
-    void shouldNotBeginBesideASourceOfAnEarlierRelease() throws IOException {
-        write(null, 5);
-        try (JournalControl control = JournalControl.open(directory)) {
-            control.peer("site-b").streaming(true);
-            control.peer("site-b").durable(1, System.currentTimeMillis());
-        }
-        final String error =
-                assertThrows(IOException.class, () -> open(Compression.ZSTD)).getMessage();
-        assertTrue(error.contains("Update all sites first"), error);
-        assertEquals(2, version("control"));
-    }
-
-    @Test
     void shouldNeedTheJarOfZstandardOnlyForABlock() throws Exception {
         final ClassLoader parent = new ClassLoader(getClass().getClassLoader()) {
             @Override

@@ -13,6 +13,7 @@ import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
+import io.venation.link.LinkMessageReader;
 import io.venation.link.LinkMessageWriter;
 import io.venation.message.MessageAttributes;
 import io.venation.message.MessageAttributes.Header;
@@ -294,20 +295,18 @@ final class LogTest extends Sites {
     }
 
     @Test
-    void shouldKeepTheFormatOfAStreamThatAnotherWriterHasBegun() throws Exception {
+    void shouldTakeKeysInAStreamThatAnotherWriterHasBegun() throws Exception {
         try (LinkMessageWriter writer =
                 LinkMessageWriter.open(folder.resolve("a/orders"), new Acknowledgement.Durable(), Retention.ALL)) {
             writer.offer(new UnsafeBuffer(bytes("old")), 0, 3);
         }
-        try (Site site = start("a")) {
-            final Log log = site.log("orders");
-            append(log, "plain");
-            assertContains(
-                    "compression", failure(NotStoredException.class, log.append(bytes("key"), bytes("refused"))));
-        }
-        final Log log = start(builder("a").compression(Compression.NONE)).log("orders");
+        final Log log = start("a").log("orders");
+        append(log, "plain");
         assertEquals(2, log.append(bytes("key"), bytes("keyed")).get());
         assertEquals(List.of("old", "plain", "keyed"), rest(log.read(Position.START)));
+        try (LinkMessageReader reader = LinkMessageReader.open(log.directory())) {
+            assertEquals(Compression.NONE, reader.compression());
+        }
     }
 
     @Test

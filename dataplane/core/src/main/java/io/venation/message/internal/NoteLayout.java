@@ -8,8 +8,7 @@ import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Defines the note of a gap. For the {@link MessageLayout}, this frame starts a message that never ends. So it takes no number, and
- * readers of earlier releases pass it.
+ * Defines the note of a gap. For the {@link MessageLayout}, this frame starts a message that never ends. So it takes no number.
  *
  * <pre>
  *    0  header of a first fragment

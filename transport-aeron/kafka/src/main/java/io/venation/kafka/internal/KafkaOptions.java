@@ -54,9 +54,8 @@ public record KafkaOptions(
      *
      * @param acknowledgement what {@code acks=all} means.
      * @param compression     null keeps that of the stream.
-     * @param converts        whether a stream that release 0.1.1 can read may get the format of records.
      */
-    public record Writing(Acknowledgement acknowledgement, Compression compression, boolean converts) {}
+    public record Writing(Acknowledgement acknowledgement, Compression compression) {}
 
     /** Finds the users. Any thread calls it for each request. */
     @FunctionalInterface

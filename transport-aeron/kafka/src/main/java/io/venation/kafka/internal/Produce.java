@@ -3,10 +3,10 @@ package io.venation.kafka.internal;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.link.internal.batch.ProducerBatch;
 import io.venation.link.internal.batch.RefusedBatch;
+import io.venation.link.internal.write.CommitTracker.Goal;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -37,7 +37,7 @@ final class Produce {
     private static final int TIMEOUT_LIMIT_MS = 300_000;
 
     /** A batch that waits for its acknowledgement. */
-    private record Appended(Topic topic, TopicWriter writer, long end, PartitionProduceResponse answer) {}
+    private record Appended(TopicWriter writer, long ticket, PartitionProduceResponse answer) {}
 
     private final Topics topics;
     private final Events events;
@@ -89,13 +89,12 @@ final class Produce {
                     final RecordDecoder.Batch batch = RecordDecoder.decode(partition.records(), version, part);
                     requireLength(topic, partition.records());
                     requireKeys(topic, batch, answer);
-                    answer.setBaseOffset(writer.append(
-                            batch, refused != null && refused.before(producer) != null, deadlineNs, client));
+                    final long ticket = writer.append(
+                            batch, refused != null && refused.before(producer) != null, deadlineNs, client, answer);
                     if (refused != null) {
                         refused.answer(producer, null, OUT_OF_ORDER);
                     }
-                    appended.add(new Appended(
-                            topic, writer, answer.baseOffset() + batch.entries().count(), answer));
+                    appended.add(new Appended(writer, ticket, answer));
                 } catch (final ApiException e) {
                     final Errors error = Errors.forException(e);
                     final Errors told = refused == null ? error : refused.answer(producer, error, OUT_OF_ORDER);
@@ -112,7 +111,8 @@ final class Produce {
                 }
             }
         }
-        final Reply reply = _ -> acks == 0 ? null : await(response, appended, acks == ALL, deadlineNs, client);
+        final Goal goal = acks == ALL ? Goal.ACKNOWLEDGED : Goal.DURABLE;
+        final Reply reply = _ -> acks == 0 ? null : await(response, appended, goal, deadlineNs, client);
         return isLast ? Reply.last(reply) : reply;
     }
 
@@ -150,18 +150,13 @@ final class Produce {
     private static ProduceResponseData await(
             final ProduceResponseData response,
             final List<Appended> appended,
-            final boolean waitsForAll,
+            final Goal goal,
             final long deadlineNs,
             final Client client) {
         for (final Appended batch : appended) {
-            Topic.await(
-                    List.of(batch.topic),
-                    _ -> batch.writer.outcome(batch.end, waitsForAll) != null,
-                    deadlineNs,
-                    client);
-            final Errors outcome = batch.writer.outcome(batch.end, waitsForAll);
+            final Errors outcome = batch.writer.await(goal, batch.ticket, deadlineNs, client);
             if (outcome != Errors.NONE) {
-                refuse(batch.answer, Objects.requireNonNullElse(outcome, Errors.REQUEST_TIMED_OUT));
+                refuse(batch.answer, outcome);
             }
         }
         return response;

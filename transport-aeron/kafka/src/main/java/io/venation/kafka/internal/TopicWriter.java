@@ -1,35 +1,42 @@
 package io.venation.kafka.internal;
 
-import io.venation.journal.Retention;
 import io.venation.link.internal.batch.BatchWriter;
+import io.venation.link.internal.write.CommitTracker.Goal;
+import io.venation.link.internal.write.CommitTracker.Outcome;
 import io.venation.link.internal.write.JournalWriter;
-import io.venation.link.internal.write.WriterThreads;
+import io.venation.link.internal.write.MessageWriter;
+import io.venation.link.internal.write.WriterListener;
+import io.venation.link.internal.write.WriterOptions;
+import io.venation.link.internal.write.WriterOptions.Owner;
+import io.venation.link.internal.write.WriterOptions.Threading;
 import io.venation.message.MessageLimits;
 import io.venation.message.internal.MessageLayout;
-import io.venation.message.internal.MessageSender;
 import io.venation.seal.ResultCode;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Holds the journal of a topic for its producers, within one epoch. Any thread. */
-final class TopicWriter implements AutoCloseable {
+final class TopicWriter implements WriterListener, AutoCloseable {
     private static final int QUEUE_LENGTH = 4 << 20;
     private static final int SHARED_QUEUE_LENGTH = 256 << 10;
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(200);
+    /** The end of a connection sends no signal. */
+    private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
 
     final boolean isShared;
     private final Topic topic;
-    private final WriterThreads threads;
-    private final JournalWriter writer;
+    private final MessageWriter writer;
     private final BatchWriter batches;
 
     private boolean isComplete;
+    /** The latest deadline of the accepted batches. */
+    private long awaitedNs = System.nanoTime();
 
     /** If {@code isShared} is true, the writer is one of many. The memory can be null. */
     TopicWriter(
@@ -40,31 +47,23 @@ final class TopicWriter implements AutoCloseable {
             throws IOException {
         this.topic = topic;
         this.isShared = isShared;
-        threads = new WriterThreads(this::onError, isShared);
-        writer = new JournalWriter(
+        writer = new MessageWriter(
                 topic.directory,
-                writing.acknowledgement(),
-                Retention.ALL, // the site applies its own
+                WriterOptions.ofSite(
+                        Owner.TOPIC, writing.acknowledgement(), isShared ? Threading.SHARED : Threading.OWN),
                 writing.compression(),
-                true,
-                new MessageSender.Options(
-                        MessageLimits.DEFAULT_MAX_LENGTH,
-                        isShared ? SHARED_QUEUE_LENGTH : QUEUE_LENGTH,
-                        false,
-                        SystemNanoClock.INSTANCE,
-                        SystemEpochClock.INSTANCE),
-                threads.writing,
-                threads::wake);
+                MessageWriter.queue(MessageLimits.DEFAULT_MAX_LENGTH, isShared ? SHARED_QUEUE_LENGTH : QUEUE_LENGTH));
         try {
-            batches = new BatchWriter(topic.directory, writer, SystemNanoClock.INSTANCE, memory);
+            batches = new BatchWriter(writer, SystemNanoClock.INSTANCE, memory);
         } catch (final IOException | RuntimeException e) {
             close();
             throw e;
         }
-        threads.start(topic.directory, writer, writing.acknowledgement(), this::onCommit);
+        writer.start(this);
     }
 
-    private void onCommit() {
+    @Override
+    public void onCommit() {
         topic.wake();
         final IOException failure = writer.failure();
         if (failure != null && !writer.isStopped()) {
@@ -72,16 +71,20 @@ final class TopicWriter implements AutoCloseable {
         }
     }
 
-    private void onError(final Throwable error) {
-        writer.onError(error);
+    @Override
+    public void onError(final Throwable error) {
         topic.events.report(topic.name + ": the writer starts again after " + Topic.describe(error));
     }
 
-    /** Returns the offset of the first record, or throws the error for the client. */
+    /** Puts the offset of the first record into the answer, and returns a ticket for {@link #await}. Or throws the error for the client. */
     long append(
-            final RecordDecoder.Batch batch, final boolean followsRefusal, final long deadlineNs, final Client client) {
+            final RecordDecoder.Batch batch,
+            final boolean followsRefusal,
+            final long deadlineNs,
+            final Client client,
+            final PartitionProduceResponse answer) {
         long result;
-        while ((result = tryAppend(batch, followsRefusal)) == ResultCode.BACK_PRESSURED
+        while ((result = tryAppend(batch, followsRefusal, deadlineNs, answer)) == ResultCode.BACK_PRESSURED
                 && deadlineNs - System.nanoTime() > 0
                 && !client.isGone()) {
             LockSupport.parkNanos(PAUSE_NS);
@@ -92,21 +95,29 @@ final class TopicWriter implements AutoCloseable {
         return result;
     }
 
-    private synchronized long tryAppend(final RecordDecoder.Batch batch, final boolean followsRefusal) {
-        return batches.append(batch.producer(), followsRefusal, batch.entries(), MessageLayout.NO_POSITION);
+    private synchronized long tryAppend(
+            final RecordDecoder.Batch batch,
+            final boolean followsRefusal,
+            final long deadlineNs,
+            final PartitionProduceResponse answer) {
+        final long offset =
+                batches.append(batch.producer(), followsRefusal, batch.entries(), MessageLayout.NO_POSITION);
+        if (offset < 0) {
+            return offset;
+        }
+        awaitedNs = deadlineNs - awaitedNs > 0 ? deadlineNs : awaitedNs;
+        answer.setBaseOffset(offset);
+        return batches.ticket();
     }
 
     /** Logs why the accepted batches wait, if the disk is the cause. */
     void checkDisk() {
-        diskError(writer.outlet.state());
+        diskError(writer.diskState());
     }
 
     private ApiException diskError(final long code) {
         return code == ResultCode.DISK_FULL || code == ResultCode.DISK_FAILED
-                ? topic.storageError(new IOException(
-                        code == ResultCode.DISK_FULL
-                                ? "the disk is full. Free space"
-                                : "the disk has failed. Repair it"))
+                ? topic.storageError(new IOException(JournalWriter.diskProblem(code)))
                 : null;
     }
 
@@ -128,24 +139,30 @@ final class TopicWriter implements AutoCloseable {
                 .exception();
     }
 
-    /** Returns the answer for the records before an offset, or null while it is open. */
-    Errors outcome(final long end, final boolean waitsForAll) {
-        final Topic.Progress served;
+    /** Returns the answer for a batch, as soon as it has an outcome, its time is over, or the client has left. */
+    Errors await(final Goal goal, final long ticket, final long deadlineNs, final Client client) {
+        Outcome outcome;
         try {
-            served = topic.progress();
-        } catch (final ApiException e) {
-            return Errors.forException(e);
+            do {
+                outcome = writer.tracker.await(
+                        goal, ticket, Math.min(CHECK_NS, deadlineNs - System.nanoTime()), client::isGone);
+            } while (outcome == Outcome.PENDING && deadlineNs - System.nanoTime() > 0 && !client.isGone());
+        } catch (final InterruptedException _) {
+            Thread.currentThread().interrupt();
+            outcome = Outcome.PENDING;
         }
-        return switch (writer.tracker.outcome(end, waitsForAll, served.state(), served.watermark())) {
+        return switch (topic.isLost() ? Outcome.UNKNOWN : outcome) {
             case ACKNOWLEDGED -> Errors.NONE;
-            case PENDING -> null;
+            case PENDING -> Errors.REQUEST_TIMED_OUT;
             case UNKNOWN -> Errors.NOT_LEADER_OR_FOLLOWER;
         };
     }
 
-    /** Returns whether all batches are durable. */
-    boolean isAtRest() {
-        return !writer.sender.hasBacklog() && topic.control.durable() == topic.control.written();
+    /** Returns whether all batches are durable, and no request can still wait for another site. */
+    synchronized boolean isAtRest() {
+        return !writer.sender.hasBacklog()
+                && topic.control.durable() == topic.control.written()
+                && (System.nanoTime() - awaitedNs >= 0 || !writer.tracker.isPending(batches.ticket()));
     }
 
     /** Returns null unless the writer was closed without an error. */
@@ -155,13 +172,11 @@ final class TopicWriter implements AutoCloseable {
 
     /** Returns whether the writer takes no more records. */
     boolean isStopped() {
-        return writer.sender.isClosed();
+        return writer.isClosed();
     }
 
     @Override
     public void close() {
-        writer.sender.closeInput();
-        threads.close();
         try {
             writer.close();
             isComplete = true;

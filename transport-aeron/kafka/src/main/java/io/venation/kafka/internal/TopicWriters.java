@@ -98,7 +98,6 @@ final class TopicWriters implements AutoCloseable {
         try {
             check();
             if (writer == null) {
-                requireFormat();
                 if (topic.isLost() || (failure != null && System.nanoTime() - failedNs < RETRY_NS)) {
                     throw failure == null ? Errors.NOT_LEADER_OR_FOLLOWER.exception() : failure;
                 }
@@ -114,15 +113,6 @@ final class TopicWriters implements AutoCloseable {
             throw failure;
         } finally {
             lock.unlock();
-        }
-    }
-
-    private void requireFormat() {
-        if (topic.control.isContentDecided() && !topic.control.hasBlocks() && !writing.converts()) {
-            final String problem = "another writer has begun this stream in a format without keys and headers."
-                    + " Update all sites and readers of release 0.1.1, then start `venation link run` with --kafka-convert";
-            topic.events.report(topic.name + ": " + problem);
-            throw Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT.exception(problem);
         }
     }
 

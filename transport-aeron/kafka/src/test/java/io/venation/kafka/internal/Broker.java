@@ -40,7 +40,7 @@ final class Broker implements AutoCloseable {
     static final String TOPIC = "orders";
     static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
     static final Duration TIMEOUT = Duration.ofSeconds(60);
-    static final KafkaOptions.Writing DURABLE = new KafkaOptions.Writing(new Acknowledgement.Durable(), null, false);
+    static final KafkaOptions.Writing DURABLE = new KafkaOptions.Writing(new Acknowledgement.Durable(), null);
 
     final Path directory;
     final int port = FreePort.find();

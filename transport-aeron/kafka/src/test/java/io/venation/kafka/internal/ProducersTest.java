@@ -58,7 +58,7 @@ final class ProducersTest extends SingleSite {
         try (Wire wire = broker.connect()) {
             assertEquals(0L, wire.produce(1, Wire.batch(7, 0, 40, "forgotten")));
         }
-        broker.writing = new KafkaOptions.Writing(new Acknowledgement.Replicated(1), null, false);
+        broker.writing = new KafkaOptions.Writing(new Acknowledgement.Replicated(1), null);
         try (Wire wire = broker.restart().connect()) {
             for (final int id : new int[] {7, 8}) {
                 assertEquals(Errors.NOT_ENOUGH_REPLICAS, wire.produce(Wire.ALL, Wire.batch(id, 0, 41, "first")));

@@ -95,17 +95,11 @@ final class RecordsTest extends SingleSite {
     }
 
     @Test
-    void shouldServeOtherWritersAndConvertOnlyOnRequest() throws Exception {
+    void shouldServeOtherWritersAndContinueTheirStream() throws Exception {
         try (Wire wire = broker.connect()) {
             wire.send(Wire.fetchRequest(0, 30_000), 12);
             broker.write("plain");
             assertEquals(List.of("plain"), wire.fetched());
-            assertEquals(Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT, wire.produce(1, Wire.plain("record")));
-            assertTrue(broker.hasLogged("--kafka-convert"));
-            assertTrue(broker.hasLogged("Update all sites and readers"));
-        }
-        broker.writing = new KafkaOptions.Writing(new Acknowledgement.Durable(), null, true);
-        try (Wire wire = broker.restart().connect()) {
             assertEquals(1L, wire.produce(Wire.ALL, Wire.plain("record")));
         }
         broker.restart().write("later");

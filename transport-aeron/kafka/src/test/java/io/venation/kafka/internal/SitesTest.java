@@ -124,7 +124,7 @@ final class SitesTest {
                     site.keys.trust(other.name, other.keys.key().id(), other.address, "read:orders", "promote:orders");
                 }
             }
-            site.broker.writing = new KafkaOptions.Writing(new Acknowledgement.Replicated(count - 1), null, false);
+            site.broker.writing = new KafkaOptions.Writing(new Acknowledgement.Replicated(count - 1), null);
             site.broker.restart();
             site.connect();
         }

@@ -4,7 +4,7 @@ import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.link.LinkMessageReader;
 import io.venation.link.internal.read.MessageSearch;
-import io.venation.link.internal.write.JournalWriter;
+import io.venation.link.internal.write.MessageWriter;
 import io.venation.message.MessageHeader;
 import io.venation.message.MessageLimits;
 import io.venation.message.internal.BatchEntries;
@@ -33,13 +33,14 @@ public final class BatchWriter {
     /** A new producer must wait until another one has been idle for some minutes. */
     public static final long TOO_MANY_PRODUCERS = -104;
 
-    private final JournalWriter writer;
+    private final MessageWriter writer;
     private final JournalControl control;
     private final NanoClock clock;
     private final Producers producers;
     private final UUID epochId;
     private final Annotations annotations = new Annotations();
     private long next;
+    private long ticket;
     private long highestTimestampMs;
 
     /** The most frames that the batches can have taken, from the last one with all producers on. */
@@ -51,8 +52,7 @@ public final class BatchWriter {
      * @param memory of the last writer in this process, or null. It saves the reading if the stream has not changed since.
      * @throws IOException if one of the last frames is damaged. A repeated batch could then be written twice.
      */
-    public BatchWriter(final Path directory, final JournalWriter writer, final NanoClock clock, final Memory memory)
-            throws IOException {
+    public BatchWriter(final MessageWriter writer, final NanoClock clock, final Memory memory) throws IOException {
         this.writer = writer;
         this.clock = clock;
         control = writer.journal.control();
@@ -66,7 +66,7 @@ public final class BatchWriter {
         } else {
             producers = new Producers();
             if (next > 0) { // in any format, because damage of all headers hides that a journal has batches
-                recover(directory);
+                recover(writer.directory);
             }
         }
     }
@@ -104,7 +104,7 @@ public final class BatchWriter {
             while (reader.next() < next) {
                 final long number = reader.next();
                 final int result = reader.poll(this::onStored, Integer.MAX_VALUE);
-                if (result < 0 && reader.nextFrame() >= first && search.isMissing(reader.nextFrame())) {
+                if (reader.nextFrame() >= first && reader.isRepairable()) {
                     throw damaged(directory, reader.nextFrame());
                 }
                 if (result <= 0 && reader.skip() == number) {
@@ -156,10 +156,11 @@ public final class BatchWriter {
             annotations.addBatch(batch);
         }
         annotations.addHighestTimestamp(highestMs);
-        final long ticket = writer.sender.offerEntries(annotations.entries, messages, position);
-        if (ticket < 0) {
-            return ticket;
+        final long result = writer.sender.offerEntries(annotations.entries, messages, position);
+        if (result < 0) {
+            return result;
         }
+        ticket = result;
         frameCount = (repeatsAll ? 0 : frameCount) + framesOf(annotations.entries.length() + messages.length());
         highestTimestampMs = highestMs;
         if (batch != null) {
@@ -167,6 +168,11 @@ public final class BatchWriter {
         }
         next += messages.count();
         return next - messages.count();
+    }
+
+    /** Returns a ticket for all batches that the stream has, and so also for a repeated one. */
+    public long ticket() {
+        return ticket;
     }
 
     private static int framesOf(final int length) {

@@ -1,19 +1,19 @@
 package io.venation.link.internal.sim;
 
-import io.venation.journal.JournalControl;
-import io.venation.journal.internal.Watermark;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
 import io.venation.link.internal.batch.BatchWriter;
 import io.venation.link.internal.batch.ProducerBatch;
-import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.sim.Messages.Message;
+import io.venation.link.internal.write.CommitTracker.Goal;
 import io.venation.link.internal.write.CommitTracker.Outcome;
-import io.venation.link.internal.write.JournalWriter;
+import io.venation.link.internal.write.MessageWriter;
+import io.venation.link.internal.write.WriterListener;
+import io.venation.link.internal.write.WriterOptions;
+import io.venation.link.internal.write.WriterOptions.Owner;
+import io.venation.link.internal.write.WriterOptions.Threading;
 import io.venation.message.internal.BatchEntries;
 import io.venation.message.internal.MessageSender;
-import io.venation.message.internal.SendingThread;
-import io.venation.message.internal.StreamEnd;
 import io.venation.seal.ResultCode;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -24,7 +24,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** An application that writes messages, and passes each acknowledgement to the audit. */
-final class WriterProgram extends Program {
+final class WriterProgram extends Program implements WriterListener {
     static final int LONGEST = 40_000;
 
     /** Stands for the number of sites of a writer that waits for the in-sync set. */
@@ -34,15 +34,14 @@ final class WriterProgram extends Program {
     private static final long SWITCHOVER_MS = 2_000;
 
     /** A batch that waits for its outcome, as with Kafka's acks=1 or acks=all. */
-    private record Request(long first, long end, boolean needsWatermark) {}
+    private record Request(long first, long end, long ticket, Goal goal) {}
 
     private final int siteCount;
     private final boolean followsSet;
-    private final SendingThread sending = new SendingThread("write", this::onFatal, true);
     private final Queue<Message> unwritten = new ArrayDeque<>();
     private final List<Request> requests = new ArrayList<>();
 
-    private JournalWriter writer;
+    private MessageWriter writer;
     /** Null unless the world has producers. */
     private BatchWriter batches;
 
@@ -53,7 +52,6 @@ final class WriterProgram extends Program {
     private boolean hasStopped;
     private long next;
     private long acknowledged;
-    private StreamEnd watermark = StreamEnd.empty(0);
     private Message last;
     private String note;
 
@@ -76,20 +74,19 @@ final class WriterProgram extends Program {
         if (host.holdings.isOriginal()) { // a writer that fails to start can still lower the watermark's requirement
             host.holdings.reign.leastSiteCount = Math.min(host.holdings.reign.leastSiteCount, siteCount);
         }
-        writer = own(new JournalWriter(
+        final Acknowledgement acknowledgement = followsSet
+                ? Acknowledgement.IN_SYNC
+                : siteCount == 0 ? new Acknowledgement.Durable() : new Acknowledgement.Replicated(siteCount);
+        final Owner owner = world.producers.isEmpty() ? Owner.PROGRAM : Owner.TOPIC;
+        writer = own(new MessageWriter(
                 directory,
-                followsSet
-                        ? Acknowledgement.IN_SYNC
-                        : siteCount == 0 ? new Acknowledgement.Durable() : new Acknowledgement.Replicated(siteCount),
-                host.retention,
+                new WriterOptions(owner, acknowledgement, host.retention, Threading.NONE),
                 compression(),
-                !world.producers.isEmpty(),
-                new MessageSender.Options(LONGEST, QUEUE_LENGTH, false, env.clock(), env.epochClock()),
-                sending,
-                () -> {}));
-        writer.logTo(this::log);
+                new MessageSender.Options(LONGEST, QUEUE_LENGTH, false, env.clock(), env.epochClock())));
+        writer.start(this);
+        writer.agent.logTo(this::log);
         runningMs = world.nowMs();
-        batches = world.producers.isEmpty() ? null : new BatchWriter(directory, writer, env.clock(), null);
+        batches = world.producers.isEmpty() ? null : new BatchWriter(writer, env.clock(), null);
         world.producers.forEach(Producer::reconnect);
         next = writer.recovered.number();
         last = world.messages.get(writer.recovered.position());
@@ -108,7 +105,8 @@ final class WriterProgram extends Program {
         };
     }
 
-    private void onFatal(final Throwable error) {
+    @Override
+    public void onError(final Throwable error) {
         if (!mount.isKilled()) {
             world.fail(error);
         }
@@ -126,7 +124,7 @@ final class WriterProgram extends Program {
                 }
             }
         }
-        final int work = sending.doWork();
+        final int work = writer.write();
         noteWritten();
         if (world.chance(60)) {
             writer.commit();
@@ -155,7 +153,7 @@ final class WriterProgram extends Program {
                     && writer.failure().getMessage().contains("link promote")
                     && world.nowMs() - runningMs < SWITCHOVER_MS
                     && acknowledged < writer.tracker.writtenCount()
-                    && writer.outlet.state() != ResultCode.DISK_FULL // a part of a batch has no ticket
+                    && writer.diskState() != ResultCode.DISK_FULL // a part of a batch has no ticket
                     && writer.tracker.writtenCount() > writer.recovered.number()) {
                 world.fail(this + " leaves message " + acknowledged + " in doubt in a switchover");
             }
@@ -178,8 +176,8 @@ final class WriterProgram extends Program {
         final long answer = batches.append(batch, producer.line.before(batch) != null, entries, drafts.getLast().id);
         producer.onAnswer(batch, answer, last, next);
         if (answer >= 0) {
-            requests.add(new Request(answer, answer + batch.count(), false));
-            requests.add(new Request(answer, answer + batch.count(), true));
+            requests.add(new Request(answer, answer + batch.count(), batches.ticket(), Goal.DURABLE));
+            requests.add(new Request(answer, answer + batch.count(), batches.ticket(), Goal.ACKNOWLEDGED));
         }
         if (answer == next) {
             drafts.getFirst().begins = batch;
@@ -253,17 +251,8 @@ final class WriterProgram extends Program {
     }
 
     private void checkRequests() {
-        final JournalControl control = writer.journal.control();
-        if (!requests.isEmpty() && Watermark.of(control) > watermark.sequence()) {
-            try (MessageSearch search = new MessageSearch(directory, control, world.kernels)) {
-                watermark = search.endBefore(Watermark.of(control));
-            } catch (final IOException e) {
-                log(e.getMessage());
-            }
-        }
         requests.removeIf(request -> {
-            final Outcome outcome =
-                    writer.tracker.outcome(request.end, request.needsWatermark, control.state(), watermark.number());
+            final Outcome outcome = writer.tracker.outcome(request.goal, request.ticket);
             if (outcome == Outcome.ACKNOWLEDGED) {
                 audit(request);
             }
@@ -273,11 +262,12 @@ final class WriterProgram extends Program {
 
     /** An earlier or later writer can raise the watermark with fewer sites. */
     private void audit(final Request request) {
+        final boolean needsWatermark = request.goal == Goal.ACKNOWLEDGED;
         final boolean hasOwnSites = request.first >= writer.recovered.number() && !writer.isStopped();
         for (Message message = last; message != null && message.number >= request.first; message = message.previous) {
             if (message.number < request.end && isChecked(message, false)) {
-                world.audit.onAcknowledged(host, reign, message, request.needsWatermark && hasOwnSites ? siteCount : 0);
-                if (request.needsWatermark) {
+                world.audit.onAcknowledged(host, reign, message, needsWatermark && hasOwnSites ? siteCount : 0);
+                if (needsWatermark) {
                     world.audit.onBelowWatermark(host, message);
                     auditSet(message, hasOwnSites);
                 }

@@ -7,14 +7,31 @@ import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.Acknowledgement;
 import io.venation.link.internal.read.MessageSearch;
+import io.venation.link.internal.write.WriterOptions.Owner;
 import io.venation.message.internal.StreamEnd;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
-/** Decides which messages of one writer are written, durable and acknowledged. Any thread. Allocates nothing after construction. */
+/**
+ * Decides which messages of one writer are written, durable and acknowledged, and lets threads wait for that. A message is acknowledged
+ * when the position that the {@link Acknowledgement} names has passed its last frame, within the writer's epoch. A ticket stands for a
+ * message and all earlier ones. Ticket 0 stands for the messages of earlier writers.
+ *
+ * <p>The commit thread wakes the waiting threads after an fsync. A confirmation of another site reaches one waiting thread, which wakes
+ * the others:
+ *
+ * <ul>
+ *   <li>If the site runs in this process, it wakes the thread with the lowest ticket. No signal is lost, because its sender sets {@code
+ *       hasNews} before it looks for that thread, and each change of the waiting threads reads the flag afterwards.
+ *   <li>Otherwise one thread sleeps on the control file.
+ * </ul>
+ *
+ * <p>Any thread. Allocates nothing after construction.
+ */
 public final class CommitTracker {
     /** The result for a message and all earlier ones. */
     public enum Outcome {
@@ -24,6 +41,15 @@ public final class CommitTracker {
         UNKNOWN
     }
 
+    /** Names the safety for which a caller waits. */
+    public enum Goal {
+        /** This site's disk, whatever the {@link Acknowledgement} is. */
+        DURABLE,
+        /** That of the {@link Acknowledgement}. */
+        ACKNOWLEDGED
+    }
+
+    private static final BooleanSupplier NEVER = () -> false;
     private static final int MARK_COUNT = 4_096;
     private static final long SHORTEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -33,13 +59,19 @@ public final class CommitTracker {
     /** A site that lacks the last messages for longer does not delay a switchover further. The original waits for its writer for 8 s. */
     private static final long HOLD_NS = TimeUnit.SECONDS.toNanos(3);
 
+    volatile WriterListener listener = WriterListener.NONE;
+
     private final JournalControl control;
     private final Acknowledgement acknowledgement;
     private final UUID epochId;
     private final boolean countsFrames;
+    private final boolean hasLocalSite;
+    private final boolean awaitsSites;
+    /** Whether the operator can let the messages count without other sites. */
+    private final boolean mayBeAlone;
+
     private final Level durable;
     private final Level acknowledged;
-    private final Waiters waiters = new Waiters();
     /** Whether a waiting thread watches the other sites. It wakes the others. */
     private final AtomicBoolean isWatched = new AtomicBoolean();
 
@@ -48,44 +80,42 @@ public final class CommitTracker {
 
     private volatile long written;
     private volatile long writtenTicket;
+    private volatile boolean hasNews;
     private volatile boolean isClosed;
 
     // of the thread that commits
     private boolean isHolding;
     private long holdEndNs;
 
-    /** Tracks a byte stream. Each frame counts as a message, and its ticket is the next sequence. */
-    public CommitTracker(final JournalControl control, final Acknowledgement acknowledgement) throws IOException {
-        this(control, acknowledgement, null, StreamEnd.empty(0));
-    }
-
-    /** Tracks messages from a durable end on. The search finds those of earlier writers that are acknowledged already. */
+    /**
+     * Tracks messages from a durable end on. The search finds those of earlier writers that are acknowledged already. It is null for a
+     * byte stream, in which the ticket of a frame is the next sequence.
+     */
     CommitTracker(
-            final JournalControl control,
-            final Acknowledgement acknowledgement,
-            final MessageSearch search,
-            final StreamEnd end)
+            final JournalControl control, final WriterOptions options, final MessageSearch search, final StreamEnd end)
             throws IOException {
         this.control = control;
-        this.acknowledgement = acknowledgement;
+        acknowledgement = options.acknowledgement();
         epochId = control.state().epoch().id();
         countsFrames = search == null;
+        hasLocalSite = options.owner() != Owner.PROGRAM;
+        awaitsSites = acknowledgement instanceof Acknowledgement.Replicated || options.owner() == Owner.TOPIC;
+        mayBeAlone = acknowledgement.equals(Acknowledgement.IN_SYNC) || options.owner() == Owner.TOPIC;
         durable = new Level(end);
         acknowledged = new Level(countsFrames ? end : search.endBefore(Math.min(end.sequence(), safeOf(reached()))));
         onWritten(end.sequence(), 0, end.number(), end.position());
     }
 
     private long safeOf(final long reached) {
-        return acknowledgement instanceof Acknowledgement.Replicated ? Math.min(control.durable(), reached) : reached;
+        return awaitsSites ? Math.min(control.durable(), reached) : reached;
     }
 
     /** Returns the position that the acknowledgement names. */
     private long reached() {
-        return switch (acknowledgement) {
-            case Acknowledgement.Written _ -> control.written();
-            case Acknowledgement.Durable _ -> control.durable();
-            case Acknowledgement.Replicated _ -> replicated();
-        };
+        if (awaitsSites) {
+            return replicated();
+        }
+        return acknowledgement instanceof Acknowledgement.Written ? control.written() : control.durable();
     }
 
     private long replicated() {
@@ -97,23 +127,30 @@ public final class CommitTracker {
         return reached == Watermark.ALL || reached > confirmed ? Math.min(end, reached) : reached;
     }
 
-    /** Returns the end of the frames that need no other site, because the operator has let this original continue {@linkplain Watermark#isAlone alone}. */
+    /**
+     * Returns the end of the frames that need no other site, because the operator has let this original continue {@linkplain
+     * Watermark#isAlone alone}. Afterwards they count only with a complete in-sync set, because another site can take over until the
+     * arbiter has recorded the epoch.
+     */
     private long waived(final SiteState state) {
-        return acknowledgement.equals(Acknowledgement.IN_SYNC)
-                        && isInOwnEpoch(state)
-                        && (state.watermark != Watermark.ALL || Watermark.isAlone(state))
-                ? state.watermark
-                : 0;
+        if (!mayBeAlone || !isInOwnEpoch(state)) {
+            return 0;
+        }
+        final boolean counts = state.watermark == Watermark.ALL
+                ? Watermark.isAlone(state)
+                : state.members == null || state.members.isComplete();
+        return counts ? state.watermark : 0;
     }
 
     /**
      * Returns whether a writer that has stopped for a switchover should keep the journal, because its last messages are pending. The next
      * epoch then begins after their acknowledgement, and so cannot overtake it.
      */
-    public boolean holdsSwitchover(final long nowNs) {
+    boolean holdsSwitchover(final long nowNs) {
         holdEndNs = isHolding ? holdEndNs : nowNs + HOLD_NS;
         isHolding = control.state().role() instanceof Role.HandingOver
                 && nowNs - holdEndNs < 0
+                && lastTicket() > 0
                 && outcome(lastTicket()) == Outcome.PENDING;
         return isHolding;
     }
@@ -136,18 +173,49 @@ public final class CommitTracker {
         acknowledged.add(sequence, ticket, count, position);
         marked = sequence;
         if (acknowledgement instanceof Acknowledgement.Written) {
-            signal();
+            if (hasLocalSite) {
+                onConfirmed(); // the listener must not delay the next write
+            } else {
+                update();
+            }
         }
     }
 
     /** Reads the journal after an fsync. During a switchover, the sites still confirm the frames of a writer that has stopped. */
-    public void onCommit(final boolean isWriterStopped) {
-        if (isInOwnEpoch(control.state())) {
+    void onCommit(final boolean isWriterStopped) {
+        if (isInOwnEpoch(control.state()) && !isClosed) {
             durable.advance(control.durable());
+            durable.waiters.wakeUpTo(durable.ticket);
         } else if (isWriterStopped) {
             close();
         }
-        signal();
+        update();
+    }
+
+    /** Reports that another site can have confirmed frames. It only wakes a thread, so the caller can hold locks of the journal. */
+    void onConfirmed() {
+        if (hasLocalSite) {
+            hasNews = true;
+            if (!acknowledged.waiters.wakeFirst()) {
+                listener.onUnawaitedNews();
+            }
+        }
+    }
+
+    /** Reads the journal, wakes the threads whose wait is over, and tells the listener. */
+    public void update() {
+        do {
+            hasNews = false;
+            acknowledged.waiters.wakeUpTo(current().ticket);
+            listener.onOutcomes();
+        } while (hasNews);
+    }
+
+    /** Does the same if the listener can have missed the outcome of a ticket that it has just begun to follow. */
+    public void catchUp(final long ticket) {
+        if (hasNews || !isPending(ticket)) {
+            update();
+        }
     }
 
     private boolean isInOwnEpoch(final SiteState state) {
@@ -169,13 +237,9 @@ public final class CommitTracker {
         return reached;
     }
 
-    private void signal() {
-        waiters.wakeUpTo(current().ticket);
-    }
-
     /** Returns the number of the first message that is not in the journal. */
     public long writtenCount() {
-        return countsFrames ? control.written() : written;
+        return countsFrames && !isClosed ? control.written() : written;
     }
 
     /** Returns the number of the first message that is not as safe as the {@link Acknowledgement} requires. It never falls. */
@@ -189,80 +253,85 @@ public final class CommitTracker {
 
     /** Returns the outcome of an offer, by the writer's {@link Acknowledgement}. */
     public Outcome outcome(final long ticket) {
+        return outcome(Goal.ACKNOWLEDGED, ticket);
+    }
+
+    /** Returns the outcome of an offer. */
+    public Outcome outcome(final Goal goal, final long ticket) {
         if (ticket < 0) {
             throw new IllegalArgumentException("ticket=" + ticket + ": is a result code. Offer the message again");
         }
         final Outcome otherwise = isClosed ? Outcome.UNKNOWN : Outcome.PENDING; // first, see close()
-        return ticket <= acknowledged.ticket || ticket <= current().ticket ? Outcome.ACKNOWLEDGED : otherwise;
-    }
-
-    /**
-     * Returns the outcome of a producer's batch. This writer must have seen it durable, because a later one can reuse its numbers.
-     *
-     * @param end       the number after its last message.
-     * @param state     in which the site serves its consumers.
-     * @param watermark the number of the first message that they do not get. It can still rise after the writer is closed.
-     */
-    public Outcome outcome(final long end, final boolean needsWatermark, final SiteState state, final long watermark) {
-        final boolean wasClosed = isClosed; // first, because the last commit precedes it
-        final boolean isDurable = end <= durable.count;
-        if (isDurable
-                && (!needsWatermark || (end <= watermark && state.epoch().id().equals(epochId) && isRecorded(state)))) {
-            return Outcome.ACKNOWLEDGED;
+        final Level level = level(goal);
+        if (goal == Goal.ACKNOWLEDGED && ticket > level.ticket) {
+            advance();
         }
-        return state.role().isCopy() || !isInOwnEpoch(state) || (wasClosed && !isDurable)
-                ? Outcome.UNKNOWN
-                : Outcome.PENDING;
+        return ticket <= level.ticket ? Outcome.ACKNOWLEDGED : otherwise;
     }
 
-    /** The watermark starts at the first frame of an epoch, but another site can take over until the arbiter has recorded that epoch. */
-    private static boolean isRecorded(final SiteState state) {
-        return state.members == null || state.members.isComplete() || Watermark.isAlone(state);
+    private Level level(final Goal goal) {
+        return goal == Goal.DURABLE ? durable : acknowledged;
     }
 
-    /** Waits while an offer is pending, at most for a time. */
+    /** Returns whether an offer had no outcome when the journal was last read. */
+    public boolean isPending(final long ticket) {
+        return acknowledged.lacks(ticket);
+    }
+
+    /** Returns whether an offer was acknowledged when the journal was last read. */
+    public boolean isAcknowledged(final long ticket) {
+        return ticket <= acknowledged.ticket;
+    }
+
+    /** Waits while an offer lacks its acknowledgement, at most for a time. */
     public Outcome await(final long ticket, final long timeoutNs) throws InterruptedException {
+        return await(Goal.ACKNOWLEDGED, ticket, timeoutNs, NEVER);
+    }
+
+    /** Waits while an offer is pending, at most for a time. The thread that cancels the wait must then unpark this one. */
+    public Outcome await(final Goal goal, final long ticket, final long timeoutNs, final BooleanSupplier isCancelled)
+            throws InterruptedException {
         final long startNs = System.nanoTime();
-        if (ticket < 0 || !isPending(ticket)) {
-            return outcome(ticket);
+        final Level level = level(goal);
+        if (ticket < 0 || !level.lacks(ticket)) {
+            return outcome(goal, ticket);
         }
-        waiters.add(ticket);
+        final boolean mustWatch = goal == Goal.ACKNOWLEDGED && awaitsSites && !hasLocalSite;
+        level.waiters.add(ticket);
         try {
-            for (long ns = 0; ns < timeoutNs && isPending(ticket); ns = System.nanoTime() - startNs) {
+            for (long ns = 0;
+                    ns < timeoutNs && level.lacks(ticket) && !isCancelled.getAsBoolean();
+                    ns = System.nanoTime() - startNs) {
                 if (Thread.interrupted()) {
                     throw new InterruptedException();
                 }
-                if (mustWatch() && isWatched.compareAndSet(false, true)) {
+                if (hasNews) {
+                    update();
+                } else if (mustWatch && isWatched.compareAndSet(false, true)) {
                     watch(ticket, startNs, timeoutNs);
                 } else {
                     LockSupport.parkNanos(timeoutNs - ns);
                 }
             }
         } finally {
-            leave(ticket);
+            leave(level, ticket, mustWatch);
         }
-        return outcome(ticket);
-    }
-
-    private boolean isPending(final long ticket) {
-        return ticket > acknowledged.ticket && !isClosed;
-    }
-
-    /** The source can be another process, and the application runs the commits of a byte stream. So neither calls this object. */
-    private boolean mustWatch() {
-        return countsFrames || acknowledgement instanceof Acknowledgement.Replicated;
+        return outcome(goal, ticket);
     }
 
     /** The last thread to leave passes the watch on. */
-    private void leave(final long ticket) {
-        if (ticket > acknowledged.ticket) {
-            waiters.remove(ticket);
+    private void leave(final Level level, final long ticket, final boolean mustWatch) {
+        if (ticket > level.ticket) {
+            level.waiters.remove(ticket);
         }
         if (!isWatched.get()) {
-            waiters.wakeUpTo(acknowledged.ticket);
-            if (mustWatch()) {
-                waiters.wakeLast();
+            level.waiters.wakeUpTo(level.ticket);
+            if (mustWatch) {
+                level.waiters.wakeLast();
             }
+        }
+        if (hasNews) { // the signal can have woken this thread alone
+            update();
         }
     }
 
@@ -273,7 +342,7 @@ public final class CommitTracker {
                 final long markedEnd = marked; // first, because frames can be safe before they have their mark
                 final long reached = advance();
                 final long ns = System.nanoTime() - startNs;
-                waiters.wakeUpTo(acknowledged.ticket);
+                acknowledged.waiters.wakeUpTo(acknowledged.ticket);
                 if (!isPending(ticket)
                         || ns >= timeoutNs
                         || Thread.currentThread().isInterrupted()) {
@@ -285,10 +354,8 @@ public final class CommitTracker {
                     LockSupport.parkNanos(Math.min(pauseNs, SHORTEST_PAUSE_NS));
                 } else if (needsOtherSites(control.state())) {
                     control.awaitReplicated(Originals.siteCount(acknowledgement, control.state()), reached, pauseNs);
-                } else if (!countsFrames) { // the commit wakes this thread
+                } else { // the commit wakes this thread
                     LockSupport.parkNanos(pauseNs);
-                } else {
-                    control.awaitReadable(reached, pauseNs);
                 }
             }
         } catch (final IllegalStateException e) {
@@ -301,10 +368,9 @@ public final class CommitTracker {
     }
 
     private boolean needsOtherSites(final SiteState state) {
-        return acknowledgement instanceof Acknowledgement.Replicated
-                && (Originals.siteCount(acknowledgement, state) > 0
-                        || !state.members.isComplete()
-                        || !state.members.awaited().isEmpty());
+        return Originals.siteCount(acknowledgement, state) > 0
+                || !state.members.isComplete()
+                || !state.members.awaited().isEmpty();
     }
 
     /** Returns whether the outcomes are final. */
@@ -316,9 +382,11 @@ public final class CommitTracker {
     synchronized void close() {
         try {
             current();
+            written = writtenCount();
         } finally { // the control file can be truncated
             isClosed = true;
-            waiters.wakeUpTo(Long.MAX_VALUE);
+            durable.waiters.wakeUpTo(Long.MAX_VALUE);
+            acknowledged.waiters.wakeUpTo(Long.MAX_VALUE);
         }
     }
 
@@ -336,13 +404,18 @@ public final class CommitTracker {
         /** Lets a polling thread see without the lock that nothing has changed. */
         private volatile long oldestSequence;
 
-        volatile long ticket;
+        final Waiters waiters = new Waiters();
+        volatile long ticket = countsFrames ? 0 : -1;
         volatile long count;
         volatile long position;
 
         Level(final StreamEnd start) {
             count = start.number();
             position = start.position();
+        }
+
+        boolean lacks(final long wanted) {
+            return wanted > ticket && !isClosed;
         }
 
         synchronized void add(final long sequence, final long ticket, final long count, final long position) {

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
 /** Appends the frames of messages to a journal, and marks where each batch ends. */
-public final class JournalOutlet implements FrameOutlet {
+final class JournalOutlet implements FrameOutlet {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final FrameJournal journal;

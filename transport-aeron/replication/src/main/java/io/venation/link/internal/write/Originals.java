@@ -15,7 +15,6 @@ import io.venation.link.internal.peer.OwnSite;
 import io.venation.receipt.Suite;
 import io.venation.store.StoreException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -25,21 +24,6 @@ import org.agrona.concurrent.EpochClock;
 /** Opens the journal of an original for its writer. */
 public final class Originals {
     private Originals() {}
-
-    public static void requireSites(final JournalControl control, final Acknowledgement acknowledgement)
-            throws IOException {
-        try {
-            control.requireSites(siteCount(acknowledgement), acknowledgement.equals(Acknowledgement.IN_SYNC));
-        } catch (final UncheckedIOException e) {
-            throw e.getCause();
-        }
-    }
-
-    /** Returns whether a state requires what an acknowledgement does. A full disk can prevent that. */
-    public static boolean isRequired(final SiteState state, final Acknowledgement acknowledgement) {
-        return state.requiredSites == siteCount(acknowledgement)
-                && state.followsSet == acknowledgement.equals(Acknowledgement.IN_SYNC);
-    }
 
     /** Returns for how many other sites an acknowledgement waits in a state, besides the in-sync set. */
     public static int siteCount(final Acknowledgement acknowledgement, final SiteState state) {

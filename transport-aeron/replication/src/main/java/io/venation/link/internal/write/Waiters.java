@@ -18,6 +18,8 @@ final class Waiters {
     private int end;
     /** Lets a thread see without the lock that it need not wake another. */
     private volatile long lowestTicket = Long.MAX_VALUE;
+    /** The thread with that ticket, or null. */
+    private volatile Thread first;
 
     /** Adds the calling thread. */
     synchronized void add(final long ticket) {
@@ -32,6 +34,7 @@ final class Waiters {
         tickets[index] = ticket;
         threads[index] = Thread.currentThread();
         lowestTicket = tickets[head];
+        first = threads[head];
     }
 
     private void makeRoom() {
@@ -63,6 +66,7 @@ final class Waiters {
         final Thread thread = threads[head];
         threads[head++] = null;
         lowestTicket = head < end ? tickets[head] : Long.MAX_VALUE;
+        first = head < end ? threads[head] : null;
         return thread;
     }
 
@@ -82,6 +86,13 @@ final class Waiters {
         synchronized (this) {
             return head < end && tickets[head] <= ticket ? removeHead() : null;
         }
+    }
+
+    /** Wakes the thread with the lowest ticket, without the lock. It stays listed. Returns false if no thread waits. */
+    boolean wakeFirst() {
+        final Thread thread = first;
+        LockSupport.unpark(thread);
+        return thread != null;
     }
 
     /** Wakes the thread that has the longest wait before it, if there is one. It stays listed. */

@@ -4,11 +4,10 @@ import io.venation.internal.Timers;
 import io.venation.internal.WakingThread;
 import io.venation.journal.internal.control.ControlSignal;
 import io.venation.link.Acknowledgement;
+import io.venation.link.internal.write.WriterOptions.Threading;
 import io.venation.message.internal.SendingThread;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.agrona.ErrorHandler;
 
 /**
  * Runs the stages of a {@link JournalWriter}. At low rates, the commit thread does all of them: it appends, forces, and sends for a source
@@ -16,46 +15,35 @@ import org.agrona.ErrorHandler;
  *
  * <p>Without messages, the commit thread only looks whether another process has changed the role, five times a second.
  */
-public final class WriterThreads implements AutoCloseable {
+final class WriterThreads implements AutoCloseable {
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    public final SendingThread writing;
+    final SendingThread writing;
 
-    private final ErrorHandler errorHandler;
+    private final JournalWriter writer;
     private final WakingThread committing;
     private final ControlSignal.Listener listener = this::onChange;
-    private JournalWriter writer;
-    private Runnable afterCommit;
     /** Null before the start. */
     private LocalJournal local;
 
     private volatile boolean hasWork;
 
-    /** Prepares two daemon threads. They pass each unexpected error to the handler, and the commit thread ends after one. */
-    public WriterThreads(final ErrorHandler errorHandler) {
-        this(errorHandler, false);
-    }
-
-    /** Prepares threads that can be {@linkplain WakingThread shared} with many other writers. */
-    public WriterThreads(final ErrorHandler errorHandler, final boolean isShared) {
-        this.errorHandler = errorHandler;
+    /** Prepares two daemon threads. They pass each unexpected error to the writer, and the commit thread ends after one. */
+    WriterThreads(final JournalWriter writer) {
+        this.writer = writer;
+        final Threading threading = writer.options.threading();
+        final boolean isShared = threading == Threading.SHARED;
         committing = new WakingThread("venation-link-commit", this::run, isShared);
-        writing = new SendingThread("venation-link-write", errorHandler, false, isShared);
+        writing = new SendingThread("venation-link-write", writer::onError, threading == Threading.NONE, isShared);
     }
 
-    /** Starts to commit, and runs an action after each turn. */
-    public void start(
-            final Path directory,
-            final JournalWriter started,
-            final Acknowledgement acknowledgement,
-            final Runnable action) {
-        writer = started;
-        afterCommit = action;
-        local = LocalJournal.addWriter(directory, this);
-        writer.onDurable(() -> {
+    void start() {
+        final Acknowledgement acknowledgement = writer.options.acknowledgement();
+        local = LocalJournal.addWriter(writer.directory, this);
+        writer.agent.onDurable(() -> {
             if (!(acknowledgement instanceof Acknowledgement.Replicated)) { // the threads that wait come first
                 writer.tracker.onCommit(false);
-                action.run();
+                writer.listener.onCommit();
             }
             local.signal();
         });
@@ -69,11 +57,13 @@ public final class WriterThreads implements AutoCloseable {
     private void onChange(final ControlSignal.Change change) {
         if (change == ControlSignal.Change.STATE) {
             wake();
+        } else if (change == ControlSignal.Change.CONFIRMED) {
+            writer.tracker.onConfirmed();
         }
     }
 
     /** Requests another turn of the commit thread. Any thread. */
-    public void wake() {
+    void wake() {
         hasWork = true;
         committing.wake();
     }
@@ -84,7 +74,7 @@ public final class WriterThreads implements AutoCloseable {
                 hasWork = false;
                 writing.standIn();
                 writer.commit();
-                afterCommit.run();
+                writer.listener.onCommit();
                 if (writer.isStopped()) {
                     local.removeWriter(this);
                 }
@@ -95,7 +85,7 @@ public final class WriterThreads implements AutoCloseable {
                 }
             } while (!committing.isClosed() || writer.isHolding());
         } catch (final InterruptedException | RuntimeException | Error e) {
-            errorHandler.onError(e);
+            writer.onError(e);
         } finally {
             writer.journal.control().signal().remove(listener);
             writing.delegate(null);

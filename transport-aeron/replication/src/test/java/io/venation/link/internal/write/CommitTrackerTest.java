@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.hashing.Kernels;
 import io.venation.internal.Timers;
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
@@ -16,13 +15,14 @@ import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Role;
-import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.Acknowledgement;
-import io.venation.link.internal.read.MessageSearch;
+import io.venation.link.internal.write.CommitTracker.Goal;
 import io.venation.link.internal.write.CommitTracker.Outcome;
+import io.venation.link.internal.write.WriterOptions.Owner;
+import io.venation.link.internal.write.WriterOptions.Threading;
 import io.venation.message.internal.MessageSender;
-import io.venation.message.internal.SendingThread;
+import io.venation.message.internal.StreamEnd;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +40,6 @@ import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,8 +52,7 @@ final class CommitTrackerTest {
     @TempDir
     private Path directory;
 
-    private SendingThread sending;
-    private JournalWriter writer;
+    private MessageWriter writer;
     private JournalControl control;
     private CommitTracker tracker;
     private PeerStatus site;
@@ -62,9 +60,17 @@ final class CommitTrackerTest {
 
     @BeforeEach
     void open() throws IOException {
-        sending = new SendingThread("write", Assertions::fail, true);
-        final var options = new MessageSender.Options(8, 1 << 17, false, () -> 0, () -> 1);
-        writer = new JournalWriter(directory, REPLICATED, Retention.ALL, null, false, options, sending, () -> {});
+        open(Owner.PROGRAM);
+    }
+
+    private static WriterOptions options(final Owner owner) {
+        return new WriterOptions(owner, REPLICATED, Retention.ALL, Threading.NONE);
+    }
+
+    private void open(final Owner owner) throws IOException {
+        close();
+        final var queue = new MessageSender.Options(8, 1 << 17, false, () -> 0, () -> 1);
+        writer = new MessageWriter(directory, options(owner), null, queue);
         control = writer.journal.control();
         tracker = writer.tracker;
         site = control.peer("b");
@@ -79,7 +85,7 @@ final class CommitTrackerTest {
         for (int i = 0; i < 2 * frameCount; i++) {
             ticket = writer.sender.offer(new UnsafeBuffer(new byte[8]), 0, 8, 100L + i);
             if (i % 2 == 1) {
-                sending.doWork();
+                writer.write();
             }
         }
     }
@@ -107,41 +113,37 @@ final class CommitTrackerTest {
         writer.commit();
     }
 
-    /** Checks the last message as a batch with acks=1, as one with acks=all, and as an offer. */
-    private void assertOutcomes(final Outcome... expected) throws IOException {
-        try (MessageSearch search = new MessageSearch(directory, control, Kernels.select())) {
-            final long watermark = search.endBefore(Watermark.of(control)).number();
-            final long end = tracker.writtenCount();
-            assertEquals(
-                    List.of(expected),
-                    List.of(
-                            tracker.outcome(end, false, control.state(), watermark),
-                            tracker.outcome(end, true, control.state(), watermark),
-                            tracker.outcome(ticket)));
-        }
+    /** Checks the last message as a batch with acks=1, and by the writer's acknowledgement. */
+    private void assertOutcomes(final Outcome durable, final Outcome acknowledged) {
+        assertEquals(
+                List.of(durable, acknowledged), List.of(tracker.outcome(Goal.DURABLE, ticket), tracker.outcome(ticket)));
     }
 
     @Test
     void shouldPassFromWrittenToDurableToReplicated() throws IOException {
         write(2);
         assertEquals(4, tracker.writtenCount());
-        assertOutcomes(PENDING, PENDING, PENDING);
+        assertOutcomes(PENDING, PENDING);
         writer.commit();
         confirm(1);
-        assertOutcomes(ACKNOWLEDGED, PENDING, PENDING);
+        assertOutcomes(ACKNOWLEDGED, PENDING);
         assertEquals(List.of(2L, 101L), List.of(tracker.acknowledgedCount(), tracker.acknowledgedPosition()));
         confirm(2);
-        assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED, ACKNOWLEDGED);
-        assertEquals(PENDING, tracker.outcome(4, true, control.state(), 3), "consumers cannot read it yet");
+        assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED);
     }
 
     @Test
     void shouldLetOnlyProducersContinueAlone() throws IOException {
         control.update(state -> state.watermark = Watermark.ALL);
         write(1);
-        assertOutcomes(PENDING, PENDING, PENDING);
+        assertOutcomes(PENDING, PENDING);
         writer.commit();
-        assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED, PENDING);
+        assertOutcomes(ACKNOWLEDGED, PENDING);
+        open(Owner.TOPIC);
+        write(1);
+        assertOutcomes(PENDING, PENDING);
+        writer.commit();
+        assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED);
     }
 
     @Test
@@ -149,11 +151,11 @@ final class CommitTrackerTest {
         write(1);
         apply(new Role.StopWriter("b"));
         assertTrue(writer.isHolding() && writer.sender.isClosed() && !writer.isStopped());
-        assertOutcomes(ACKNOWLEDGED, PENDING, PENDING);
+        assertOutcomes(ACKNOWLEDGED, PENDING);
         confirm(1);
         writer.commit();
         assertTrue(writer.isStopped());
-        assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED, ACKNOWLEDGED);
+        assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED);
     }
 
     @Test
@@ -188,21 +190,45 @@ final class CommitTrackerTest {
         write(1);
         apply(new Role.Fence(later()));
         confirm(1);
-        assertOutcomes(UNKNOWN, UNKNOWN, UNKNOWN);
+        assertOutcomes(UNKNOWN, UNKNOWN);
         assertEquals(UNKNOWN, tracker.await(ticket, Long.MAX_VALUE));
     }
 
     @Test
-    void shouldIgnoreTheWatermarkOfOtherMessages() throws IOException {
+    void shouldIgnoreWhatALaterWriterMakesSafe() throws IOException {
         write(1);
         writer.commit();
+        confirm(1);
+        final long safe = ticket;
         write(1);
         tracker.close();
-        assertEquals(ACKNOWLEDGED, tracker.outcome(2, true, control.state(), 4));
-        assertEquals(UNKNOWN, tracker.outcome(4, true, control.state(), 4), "of a later writer");
-        final SiteState next = new SiteState(control.header(), false);
-        next.enter(later(), true, 0);
-        assertEquals(UNKNOWN, tracker.outcome(2, true, next, 4), "of a later epoch");
+        writer.commit();
+        confirm(2);
+        assertEquals(ACKNOWLEDGED, tracker.outcome(safe));
+        assertOutcomes(UNKNOWN, UNKNOWN);
+    }
+
+    /** No thread sleeps on the control file, so only the signal can end the waits. The thread that gets it can leave first. */
+    @Test
+    @Timeout(60)
+    void shouldPassTheSignalOfALocalSiteToEachThread() throws Exception {
+        open(Owner.LOG);
+        for (int round = 0; round < 50; round++) {
+            final List<FutureTask<Outcome>> waits = new ArrayList<>();
+            for (int i = 0; i < 4; i++) {
+                write(1);
+                final long own = ticket;
+                final long timeoutNs = i == 0 ? 10_000L * round : Long.MAX_VALUE;
+                waits.add(new FutureTask<>(() -> tracker.await(own, timeoutNs)));
+            }
+            writer.commit();
+            waits.forEach(wait -> Thread.ofPlatform().daemon().start(wait));
+            confirm(control.durable());
+            tracker.onConfirmed();
+            for (final FutureTask<Outcome> wait : waits.subList(1, waits.size())) {
+                assertEquals(ACKNOWLEDGED, wait.get());
+            }
+        }
     }
 
     @Test
@@ -213,9 +239,11 @@ final class CommitTrackerTest {
         writer.close();
         open();
         assertEquals(2, tracker.acknowledgedCount());
-        assertEquals(ACKNOWLEDGED, tracker.outcome(4, false, control.state(), 2));
-        assertEquals(PENDING, tracker.outcome(4, true, control.state(), 2));
+        ticket = 0;
+        writer.commit();
+        assertOutcomes(ACKNOWLEDGED, PENDING);
         confirm(2);
+        assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED);
         assertEquals(4, tracker.acknowledgedCount());
     }
 
@@ -255,7 +283,7 @@ final class CommitTrackerTest {
 
     @Test
     void shouldCountFramesAndNeverFall() throws IOException {
-        final CommitTracker frames = new CommitTracker(control, REPLICATED);
+        final CommitTracker frames = new CommitTracker(control, options(Owner.PROGRAM), null, StreamEnd.empty(0));
         write(3);
         writer.commit();
         confirm(2);

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Subscribes to an Aeron stream for {@code link write --from-aeron}, and copies its images in turns. One thread. */
@@ -168,7 +167,8 @@ final class AeronSource implements MessageSource {
     }
 
     @Override
-    public void describe(final Map<String, Object> fields) {
-        fields.put("gaps", gaps.count());
+    public Record details() {
+        record Details(long gaps) {}
+        return new Details(gaps.count());
     }
 }

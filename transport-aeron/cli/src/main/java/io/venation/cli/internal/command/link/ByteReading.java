@@ -7,8 +7,6 @@ import io.venation.link.LinkReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.agrona.DirectBuffer;
 
 /** Prints a byte stream, unchanged or as JSON. */
@@ -47,11 +45,8 @@ final class ByteReading implements StreamReading {
         final byte[] payload = new byte[length];
         buffer.getBytes(offset, payload);
         if (command.json()) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("sequence", sequence);
-            fields.put("bytes", length);
-            fields.put("data", Base64.getEncoder().encodeToString(payload));
-            command.console().line(Json.of(fields));
+            record Frame(long sequence, int bytes, String data) {}
+            command.console().line(Json.of(new Frame(sequence, length, Base64.getEncoder().encodeToString(payload))));
         } else {
             command.console().write(payload);
         }

@@ -3,10 +3,8 @@ package io.venation.cli.internal.command.link;
 import io.venation.cli.Json;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.text.Amount;
-import io.venation.link.LinkMessageWriter;
+import io.venation.link.internal.write.MessageWriter;
 import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Queue;
 
 /** Reports and counts the parts of an Aeron stream that the journal lacks, or may lack. Each also gets a note in the journal. */
@@ -14,11 +12,11 @@ final class GapReporter {
     private record Note(boolean isCertain, String text) {}
 
     private final StorageCommand command;
-    private final LinkMessageWriter writer;
+    private final MessageWriter writer;
     private final Queue<Note> unwritten = new ArrayDeque<>();
     private long count;
 
-    GapReporter(final StorageCommand command, final LinkMessageWriter writer) {
+    GapReporter(final StorageCommand command, final MessageWriter writer) {
         this.command = command;
         this.writer = writer;
     }
@@ -57,7 +55,7 @@ final class GapReporter {
     /** Offers the waiting notes. Returns 0, or the negative result of an offer: no message may be offered before them. */
     long flush() {
         for (Note note = unwritten.peek(); note != null; note = unwritten.peek()) {
-            final long result = writer.offerGap(note.isCertain(), note.text());
+            final long result = writer.sender.offerNote(note.isCertain(), note.text());
             if (result < 0) {
                 return result;
             }
@@ -85,15 +83,8 @@ final class GapReporter {
         count++;
         note(to >= 0, range, next, cause);
         if (command.json()) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("gap", cause);
-            if (sessionId != null) {
-                fields.put("session", sessionId);
-            }
-            fields.put("from", from);
-            fields.put("to", to);
-            fields.put("next", next);
-            command.console().line(Json.of(fields));
+            record Gap(String gap, Integer session, long from, long to, long next) {}
+            command.console().line(Json.of(new Gap(cause, sessionId, from, to, next)));
         }
     }
 

@@ -69,13 +69,6 @@ final class KafkaOption {
     private Path users;
 
     @Option(
-            names = "--kafka-convert",
-            description =
-                    "Let Kafka's producers write to a stream that another writer has begun without compression. Release 0.1.1 can then"
-                            + " neither read nor copy it.")
-    private boolean converts;
-
-    @Option(
             names = "--acknowledge",
             paramLabel = "LEVEL",
             converter = AcknowledgementName.class,
@@ -88,7 +81,7 @@ final class KafkaOption {
             paramLabel = "none|zstd[:LEVEL]",
             converter = LinkWriteCommand.CompressionName.class,
             description =
-                    "Compression of the records of Kafka's producers in the journal (default: as before; zstd for a new or converted stream).")
+                    "Compression of the records of Kafka's producers in the journal (default: as before; zstd for a stream that has had neither keys nor compression).")
     private Compression compression;
 
     boolean isGiven() {
@@ -105,12 +98,7 @@ final class KafkaOption {
             throws IOException {
         if (address == null) {
             require(
-                    advertised == null
-                            && certificate == null
-                            && key == null
-                            && users == null
-                            && !converts
-                            && compression == null,
+                    advertised == null && certificate == null && key == null && users == null && compression == null,
                     "--compress and the options --kafka-* need --kafka HOST:PORT");
             return null;
         }
@@ -142,7 +130,7 @@ final class KafkaOption {
                         1 + peerCount,
                         safeCount(level, failover),
                         site.retention),
-                new KafkaOptions.Writing(level, compression, converts),
+                new KafkaOptions.Writing(level, compression),
                 log);
     }
 

@@ -16,12 +16,15 @@ import io.venation.journal.internal.SiteState;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
 import io.venation.link.LinkMessageWriter;
+import io.venation.link.internal.write.ByteWriter;
+import io.venation.link.internal.write.MessageWriter;
+import io.venation.link.internal.write.WriterListener;
+import io.venation.link.internal.write.WriterOptions;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -77,7 +80,7 @@ public final class LinkWriteCommand extends StorageCommand {
             converter = CompressionName.class,
             description =
                     "Compress the next messages with Zstandard, at a level from 1 (default) to 19. The stream remembers the"
-                            + " choice at all sites. Release 0.1.1 can then neither read nor copy it (default: as before; none for a new stream).")
+                            + " choice at all sites (default: as before; none for a new stream).")
     private Compression compression;
 
     @Option(names = "--last-position", description = "Only print the last durable position, or -1 if there is none.")
@@ -160,30 +163,28 @@ public final class LinkWriteCommand extends StorageCommand {
     }
 
     private void write(final boolean hasMessages, final AeronStream stream) throws IOException {
+        final WriterOptions options = WriterOptions.ofProgram(acknowledgement, keep.retention());
         if (hasMessages) {
-            try (LinkMessageWriter writer = openWriter()) {
+            try (MessageWriter writer = MessageWriter.open(directory, options, compression, messages.limits())) {
                 final GapReporter gaps = new GapReporter(this, writer);
                 final MessageSource source =
                         stream == null ? pipe(writer, gaps) : new AeronSource(this, directory, stream, gaps);
-                new MessageWriting(this, directory, writer, source, gaps).run(printsAcknowledged, timeout);
+                new MessageWriting(this, writer, source, gaps).run(printsAcknowledged, timeout);
             }
         } else {
-            new ByteWriting(this, directory, acknowledgement).run(keep.retention(), timeout);
+            try (ByteWriter writer = new ByteWriter(directory, options, kernels())) {
+                writer.start(WriterListener.NONE);
+                new ByteWriting(this, writer).run(false, timeout);
+            }
         }
     }
 
-    private LinkMessageWriter openWriter() throws IOException {
-        return compression == null
-                ? LinkMessageWriter.open(directory, acknowledgement, keep.retention(), messages.limits())
-                : LinkMessageWriter.open(directory, acknowledgement, keep.retention(), messages.limits(), compression);
-    }
-
-    private MessageSource pipe(final LinkMessageWriter writer, final GapReporter gaps) throws IOException {
-        SessionFile.settle(directory, writer.recoveredCount(), gaps);
+    private MessageSource pipe(final MessageWriter writer, final GapReporter gaps) throws IOException {
+        SessionFile.settle(directory, writer.recovered.number(), gaps);
         return new PipeSource(
                 console(),
-                new MessageInput(console().in(), messages.isFramed(), hasPositions, writer.maxMessageLength()),
-                writer.recoveredPosition());
+                new MessageInput(console().in(), messages.isFramed(), hasPositions, writer.maxLength),
+                writer.recovered.position());
     }
 
     /** The writers check this too, but without the names of the options. */
@@ -207,7 +208,8 @@ public final class LinkWriteCommand extends StorageCommand {
 
     private void printLastPosition() throws IOException {
         final long position = LinkMessageWriter.lastPosition(directory);
-        console().line(json() ? Json.of(Map.of("position", position)) : Long.toString(position));
+        record Last(long position) {}
+        console().line(json() ? Json.of(new Last(position)) : Long.toString(position));
     }
 
     /** Parses the value of {@code --compress}. */

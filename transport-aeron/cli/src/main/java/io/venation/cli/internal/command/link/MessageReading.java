@@ -16,14 +16,33 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Prints messages as lines, with their lengths, or as JSON. The messages of one poll share one write. */
 final class MessageReading implements StreamReading {
     private static final int BATCH_LENGTH = 60 << 10;
+
+    private record Message(
+            long number, long timeMs, long sequence, int bytes, String data, @Json.Inline Attributes attributes) {}
+
+    private record Attributes(boolean isNull, long timestampMs, String key, List<Header> headers) {
+        /** Returns null for a message that has only a value. */
+        static Attributes of(final MessageAttributes attributes) {
+            return attributes.equals(MessageAttributes.NONE)
+                    ? null
+                    : new Attributes(
+                            attributes.isNull(),
+                            attributes.timestampMs(),
+                            base64(attributes.key()),
+                            attributes.headers().stream()
+                                    .map(header -> new Header(header.name(), base64(header.value())))
+                                    .toList());
+        }
+    }
+
+    private record Header(String name, String data) {}
 
     private final StorageCommand command;
     private final LinkMessageReader reader;
@@ -85,13 +104,13 @@ final class MessageReading implements StreamReading {
         if (command.json()) {
             final byte[] message = new byte[length];
             buffer.getBytes(offset, message);
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("number", header.number());
-            fields.put("time_ms", header.timeMs());
-            fields.put("sequence", header.receipt().sequence());
-            fields.put("bytes", length);
-            fields.put("data", Base64.getEncoder().encodeToString(message));
-            addAttributes(fields, header.attributes());
+            final Message fields = new Message(
+                    header.number(),
+                    header.timeMs(),
+                    header.receipt().sequence(),
+                    length,
+                    Base64.getEncoder().encodeToString(message),
+                    Attributes.of(header.attributes()));
             outputLength += output.putStringWithoutLengthUtf8(outputLength, Json.of(fields) + '\n');
         } else if (isFramed) {
             output.putInt(outputLength, length, ByteOrder.BIG_ENDIAN);
@@ -105,24 +124,6 @@ final class MessageReading implements StreamReading {
         return outputLength < BATCH_LENGTH
                 ? ControlledMessageHandler.Action.CONTINUE
                 : ControlledMessageHandler.Action.BREAK;
-    }
-
-    private static void addAttributes(final Map<String, Object> fields, final MessageAttributes attributes) {
-        if (!attributes.equals(MessageAttributes.NONE)) {
-            fields.put("null", attributes.isNull());
-            fields.put("timestamp_ms", attributes.timestampMs());
-            fields.put("key", base64(attributes.key()));
-            fields.put(
-                    "headers",
-                    attributes.headers().stream().map(MessageReading::fieldsOf).toList());
-        }
-    }
-
-    private static Map<String, Object> fieldsOf(final MessageAttributes.Header header) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", header.name());
-        fields.put("data", base64(header.value()));
-        return fields;
     }
 
     private static String base64(final ByteBuffer bytes) {

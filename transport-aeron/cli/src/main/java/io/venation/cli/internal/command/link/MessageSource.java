@@ -1,7 +1,6 @@
 package io.venation.cli.internal.command.link;
 
 import java.io.IOException;
-import java.util.Map;
 
 /** Supplies the messages of {@code link write}. */
 sealed interface MessageSource permits PipeSource, AeronSource {
@@ -16,6 +15,6 @@ sealed interface MessageSource permits PipeSource, AeronSource {
     /** Returns the end of the command's summary, which can be empty. */
     String remark();
 
-    /** Adds to the fields of the command's JSON result. */
-    void describe(Map<String, Object> fields);
+    /** Returns the last fields of the command's JSON result. */
+    Record details();
 }

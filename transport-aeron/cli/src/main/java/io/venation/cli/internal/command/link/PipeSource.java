@@ -7,7 +7,6 @@ import io.venation.link.LinkMessageWriter;
 import io.venation.seal.ResultCode;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -96,7 +95,8 @@ final class PipeSource implements MessageSource {
     }
 
     @Override
-    public void describe(final Map<String, Object> fields) {
-        fields.put("position", Math.max(input.position(), recoveredPosition));
+    public Record details() {
+        record Details(long position) {}
+        return new Details(Math.max(input.position(), recoveredPosition));
     }
 }

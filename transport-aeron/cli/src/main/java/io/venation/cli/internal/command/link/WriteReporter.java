@@ -3,21 +3,18 @@ package io.venation.cli.internal.command.link;
 import io.venation.cli.Json;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.internal.WakingThread;
-import io.venation.link.LinkMessageWriter;
+import io.venation.link.internal.write.CommitTracker.Outcome;
+import io.venation.link.internal.write.JournalWriter;
 import io.venation.seal.ResultCode;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Prints the acknowledgements and disk errors of a writer. It has its own thread, because the command can be waiting for input. */
 final class WriteReporter implements AutoCloseable {
-    private static final Duration INTERVAL = Duration.ofMillis(500);
+    private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final StorageCommand command;
-    private final Path directory;
-    private final LinkMessageWriter writer;
+    private final JournalWriter writer;
     private final boolean printsAcknowledged;
     private final WakingThread thread = new WakingThread("venation-link-report", this::run);
     private volatile long offeredTicket;
@@ -25,25 +22,12 @@ final class WriteReporter implements AutoCloseable {
     private long printedCount = -1;
     private long printedState;
 
-    WriteReporter(
-            final StorageCommand command,
-            final Path directory,
-            final LinkMessageWriter writer,
-            final boolean printsAcknowledged) {
+    WriteReporter(final StorageCommand command, final JournalWriter writer, final boolean printsAcknowledged) {
         this.command = command;
-        this.directory = directory;
         this.writer = writer;
         this.printsAcknowledged = printsAcknowledged;
         printAcknowledged();
         thread.start();
-    }
-
-    /** Describes {@link ResultCode#DISK_FULL} or {@link ResultCode#DISK_FAILED}. */
-    static String diskText(final Path directory, final long code) {
-        return directory
-                + (code == ResultCode.DISK_FULL
-                        ? ": the disk is full. The command continues when there is space"
-                        : ": the disk has failed. The command tries again");
     }
 
     /** Announces the newest ticket. Throws if the output has failed. */
@@ -63,8 +47,8 @@ final class WriteReporter implements AutoCloseable {
             while (!thread.isClosed()) {
                 final long ticket = offeredTicket;
                 if (ticket == printedTicket) {
-                    LockSupport.parkNanos(INTERVAL.toNanos());
-                } else if (writer.awaitAcknowledged(ticket, INTERVAL) || writer.isClosed()) {
+                    LockSupport.parkNanos(INTERVAL_NS);
+                } else if (writer.tracker.await(ticket, INTERVAL_NS) != Outcome.PENDING || writer.isClosed()) {
                     printedTicket = ticket;
                 }
                 printAcknowledged();
@@ -81,22 +65,23 @@ final class WriteReporter implements AutoCloseable {
         final long state =
                 writer.diskState() == 0 && writer.failure() != null ? ResultCode.DISK_FAILED : writer.diskState();
         if (state < 0 && state != printedState && !thread.isClosed() && !writer.isClosed()) {
-            command.console().error(diskText(directory, state));
+            final String problem = state == ResultCode.DISK_FULL
+                    ? "the disk is full. The command continues when there is space"
+                    : "the disk has failed. The command tries again";
+            command.console().error(writer.directory + ": " + problem);
         }
         printedState = state;
     }
 
     private void printAcknowledged() {
-        if (!printsAcknowledged || writer.acknowledgedCount() == printedCount) {
+        if (!printsAcknowledged || writer.tracker.acknowledgedCount() == printedCount) {
             return;
         }
-        printedCount = writer.acknowledgedCount();
-        final long position = writer.acknowledgedPosition();
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("acknowledged", printedCount);
-        fields.put("position", position);
-        command.console()
-                .line(command.json() ? Json.of(fields) : "acknowledged " + printedCount + " position " + position);
+        printedCount = writer.tracker.acknowledgedCount();
+        final long position = writer.tracker.acknowledgedPosition();
+        record Progress(long acknowledged, long position) {}
+        final String text = "acknowledged " + printedCount + " position " + position;
+        command.console().line(command.json() ? Json.of(new Progress(printedCount, position)) : text);
     }
 
     /** Ends the thread, and prints the last acknowledgement. Close the writer first. */
