@@ -23,8 +23,8 @@
   22  cluster             transport-aeron  frames and receipts of the ledger
 
   Messages on networks and the state files of nodes start with a message header.
-  To change a schema, append fields with sinceVersion and
-  increase the version. A receiver decodes a message by the version and block length in its header.
+  To change a protocol, increase the version of its schema. The handshake refuses a peer with another one.
+  To change a stored format, also keep a reader for the old one.
 -->
 <types>
     <composite name="messageHeader" description="SBE message header">

@@ -6,8 +6,8 @@
                    xmlns:xi="http://www.w3.org/2001/XInclude"
                    package="io.venation.codec.peer"
                    id="18"
-                   version="2"
-                   semanticVersion="2"
+                   version="3"
+                   semanticVersion="3"
                    description="requests to a served store"
                    byteOrder="littleEndian">
   <xi:include href="../../../../../dataplane/core/src/main/sbe/common-types.xml"/>

@@ -2,7 +2,7 @@
 <!--
   Handshake and end of every session (io.venation.session). A control stream carries these messages and those of the
   protocol. Each message consists of the message header, the body, and a 32-byte digest of this and all earlier messages
-  (io.venation.session.ControlWriter).
+  (io.venation.session.ControlWriter). Never change OpenRequest or Failure: two releases refuse each other with them.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    xmlns:xi="http://www.w3.org/2001/XInclude"
@@ -26,8 +26,8 @@
 
   <sbe:message name="OpenRequest" id="1" description="client: opens a session. The server replies to the host that has sent this message">
     <field name="protocol" id="1" type="uint16" description="schema id of the protocol"/>
-    <field name="lowestVersion" id="2" type="uint16" description="lowest version of the protocol that the client supports"/>
-    <field name="highestVersion" id="3" type="uint16"/>
+    <field name="lowestVersion" id="2" type="uint16" description="the client's version of the protocol"/>
+    <field name="highestVersion" id="3" type="uint16" description="the same number; the server refuses it unless it is its own"/>
     <field name="sessionId" id="4" type="uint64" description="random; the reply repeats it"/>
     <field name="replyStreamId" id="5" type="int32" description="Aeron stream for the replies"/>
     <field name="replyPort" id="6" type="uint16" description="UDP port for the replies, 0 on IPC"/>

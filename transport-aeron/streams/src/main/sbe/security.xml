@@ -17,15 +17,15 @@
     <field name="clientId" id="1" type="uint64" description="random number of the client process, the same in all its connections to a listener"/>
     <field name="sender" id="2" type="uint32" description="under which the other end's sending endpoints send"/>
     <field name="receiver" id="3" type="uint32" description="under which the other end's receiving endpoints send"/>
-    <field name="features" id="4" type="uint32" sinceVersion="2" description="bit 0: network paths; bit 1: datagrams may use this connection; bit 2: they must"/>
+    <field name="features" id="4" type="uint32" description="bit 0: network paths; bit 1: datagrams may use this connection; bit 2: they must"/>
   </sbe:message>
   <sbe:message name="Heartbeat" id="2" description="either end: if it has sent nothing for a second"/>
   <sbe:message name="End" id="3" description="either end: the last message">
     <data name="reason" id="1" type="varBytes" description="one line for the user, up to 1,024 bytes of UTF-8; empty if nothing failed"/>
   </sbe:message>
-  <sbe:message name="Datagrams" id="4" sinceVersion="2" description="either end, if both have network paths: datagrams follow up to the end of the message, each after its length as a uint16"/>
-  <sbe:message name="AccessRequest" id="5" sinceVersion="2" description="client, if both have network paths: asks whether this node may use the server"/>
-  <sbe:message name="AccessReply" id="6" sinceVersion="2" description="listener: answers AccessRequest">
+  <sbe:message name="Datagrams" id="4" description="either end, if both have network paths: datagrams follow up to the end of the message, each after its length as a uint16"/>
+  <sbe:message name="AccessRequest" id="5" description="client, if both have network paths: asks whether this node may use the server"/>
+  <sbe:message name="AccessReply" id="6" description="listener: answers AccessRequest">
     <data name="command" id="1" type="varBytes" description="that runs the server, up to 256 bytes of UTF-8"/>
     <data name="missingPermission" id="2" type="varBytes" description="with a placeholder for its object, up to 256 bytes of UTF-8; empty if none is missing"/>
   </sbe:message>

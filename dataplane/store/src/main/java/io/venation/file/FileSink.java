@@ -87,7 +87,7 @@ public final class FileSink {
         this.origin = origin;
         this.volume = volume;
         replacesDirectory = there != null && isDirectory(there);
-        old = entries.options().keepsEqualFiles ? OldCopy.open(entry, there, length) : null;
+        old = OldCopy.open(entry, there, length);
         if (old == null) {
             create();
         }

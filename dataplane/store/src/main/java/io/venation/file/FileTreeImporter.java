@@ -5,7 +5,6 @@ import io.venation.file.internal.Failures;
 import io.venation.object.ByteName;
 import io.venation.object.DirectoryEntry;
 import io.venation.object.DirectoryWriter;
-import io.venation.object.ObjectLayout;
 import io.venation.object.ObjectWriter;
 import io.venation.receipt.Digest;
 import io.venation.store.FrameSink;
@@ -52,7 +51,6 @@ public final class FileTreeImporter {
     private final LongConsumer progress;
     private final CopiedModes modes;
     private final Deque<Level> open = new ArrayDeque<>();
-    private final boolean marksIncomplete;
     private OmittedEntries omitted;
     private Path source;
     private FileTreeWalk walk;
@@ -82,24 +80,18 @@ public final class FileTreeImporter {
      * @param progress called after each step with the number of bytes so far. It can throw to cancel.
      */
     public FileTreeImporter(final FrameSink store, final LongConsumer progress) {
-        this(store, progress, ObjectLayout.EXTENDED_VERSION, CopiedModes::log);
+        this(store, progress, CopiedModes::log);
     }
 
     /**
      * Creates a storer.
      *
-     * @param store          receives the frames; the caller pins the root.
-     * @param progress       called after each step with the number of bytes so far. It can throw to cancel.
-     * @param highestVersion of the nodes. With {@link ObjectLayout#VERSION}, directories lose sticky and setgid.
-     * @param onWarning      receives one line for each entry that loses a bit of its mode.
+     * @param store     receives the frames; the caller pins the root.
+     * @param progress  called after each step with the number of bytes so far. It can throw to cancel.
+     * @param onWarning receives one line for each entry that loses a bit of its mode.
      */
-    public FileTreeImporter(
-            final FrameSink store,
-            final LongConsumer progress,
-            final int highestVersion,
-            final Consumer<String> onWarning) {
-        modes = new CopiedModes(highestVersion >= ObjectLayout.EXTENDED_VERSION, onWarning);
-        marksIncomplete = highestVersion >= ObjectLayout.EXTENDED_VERSION;
+    public FileTreeImporter(final FrameSink store, final LongConsumer progress, final Consumer<String> onWarning) {
+        modes = new CopiedModes(onWarning);
         files = new ObjectWriter(store);
         directories = new DirectoryWriter(store);
         this.progress = progress;
@@ -233,7 +225,7 @@ public final class FileTreeImporter {
             root = directory;
             return;
         }
-        if (marksIncomplete && omitted.failedCount() > level.failedBefore) {
+        if (omitted.failedCount() > level.failedBefore) {
             open.element().missingCounts.put(name(), omitted.failedCount() - level.failedBefore);
         }
         add(new DirectoryEntry.Directory(name(), mode, walk.state().modified(), count, directory));

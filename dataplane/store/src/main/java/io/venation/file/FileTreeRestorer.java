@@ -110,7 +110,7 @@ public final class FileTreeRestorer {
             final LongConsumer progress,
             final Consumer<String> onWarning) {
         this.onWarning = onWarning;
-        modes = new CopiedModes(true, onWarning);
+        modes = new CopiedModes(onWarning);
         this.files = files;
         this.directories = directories;
         this.limits = limits;

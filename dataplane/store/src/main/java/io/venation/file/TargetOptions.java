@@ -79,12 +79,6 @@ public final class TargetOptions {
         return this;
     }
 
-    /** Also writes equal files, so that {@link TargetFileTree#isInPlace} finds them after an interruption. */
-    public TargetOptions rewrite() {
-        settings.keepsEqualFiles = false;
-        return this;
-    }
-
     /** Permits {@link TargetFileTree#deferHardLink}. */
     public TargetOptions hardLinks() {
         settings.hasHardLinks = true;

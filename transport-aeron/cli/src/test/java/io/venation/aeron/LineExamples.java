@@ -33,14 +33,7 @@ public final class LineExamples {
                 .streamId(STREAM_ID)
                 .consumptionTermId(TERM_ID)
                 .receiverWindowLength(1 << 20);
-        LineReport.write(
-                bytes,
-                240,
-                1_000_000_000,
-                80_000_000,
-                TERM_ID,
-                2 * DATAGRAM_LENGTH,
-                LineReport.SHORT_PARITY | LineReport.FILLER);
+        LineReport.write(bytes, 240, 1_000_000_000, 80_000_000, TERM_ID, 2 * DATAGRAM_LENGTH, LineReport.FILLER);
         return bytes.byteArray();
     }
 
@@ -68,8 +61,9 @@ public final class LineExamples {
     public static byte[] parity(final boolean isShort) {
         final ParityEncoder encoder = new ParityEncoder(2);
         encoder.add(datagram(0, "hello"), 0, DATAGRAM_LENGTH, DATAGRAM_LENGTH);
-        encoder.add(datagram(DATAGRAM_LENGTH, "world"), 0, DATAGRAM_LENGTH, DATAGRAM_LENGTH);
-        final ByteBuffer parity = encoder.finish(isShort);
+        final DataHeaderFlyweight next = new DataHeaderFlyweight(datagram(DATAGRAM_LENGTH, "world"));
+        encoder.add(next.reservedValue(isShort ? 0 : 1), 0, DATAGRAM_LENGTH, DATAGRAM_LENGTH);
+        final ByteBuffer parity = encoder.finish();
         final byte[] bytes = new byte[parity.remaining()];
         parity.get(bytes);
         return trim(new UnsafeBuffer(bytes));

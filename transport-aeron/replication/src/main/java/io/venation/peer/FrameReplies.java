@@ -30,7 +30,6 @@ final class FrameReplies implements AutoCloseable {
     private final StoreReader store;
     private final FrameSealer sealer;
     private final Consumer<Digest> onDamaged;
-    private final boolean isWhole;
     private final FrameOutput output;
     private final Arena arena = Arena.ofAuto();
     private final long digests =
@@ -52,8 +51,7 @@ final class FrameReplies implements AutoCloseable {
         this.store = store;
         sealer = new FrameSealer(context.kernels(), options.suite(), true);
         onDamaged = options.onDamaged();
-        isWhole = session.version() < PeerProtocol.SHORT_FRAMES_VERSION;
-        output = new FrameOutput(new SessionFrames(session), isWhole, context.totals());
+        output = new FrameOutput(new SessionFrames(session), context.totals());
         Arrays.setAll(targets, i -> OffHeap.buffer(frame(i), LatticeFrame.LENGTH));
     }
 
@@ -111,7 +109,7 @@ final class FrameReplies implements AutoCloseable {
         }
         store.read(batchSlots, count, targets);
         for (int i = 0; i < count; i++) {
-            payloadLengths[i] = isWhole ? LatticeFrame.LENGTH : lengthWithoutZeroes(frame(i));
+            payloadLengths[i] = lengthWithoutZeroes(frame(i));
         }
     }
 

@@ -84,7 +84,7 @@ final class FrameRequests {
 
     /** Begins to receive, once the session is open. {@link #announce} and {@link #request} may be called earlier, {@link #begin} may not. */
     void open(final SessionContext context) {
-        input = new FrameInput(new SessionFrames(session), session.version() < PeerProtocol.SHORT_FRAMES_VERSION);
+        input = new FrameInput(new SessionFrames(session));
         verifier = new FrameVerifier(context.kernels(), session.peerSuite());
         totals = context.totals();
     }

@@ -8,15 +8,11 @@ import io.venation.session.Protocol;
 final class PeerProtocol {
     static final Protocol PROTOCOL = new Protocol(
             FramesRequestEncoder.SCHEMA_ID,
-            1,
             FramesRequestEncoder.SCHEMA_VERSION,
             Protocol.Frames.TO_CLIENT,
             "peer",
             "store",
             "venation store serve");
-
-    /** From this version on, the frame stream omits the zeroes at the end of a frame. */
-    static final int SHORT_FRAMES_VERSION = 2;
 
     static final int DIGEST_LENGTH = ReceiptLayout.DIGEST_LENGTH;
     /** Largest number of frames in a request. */

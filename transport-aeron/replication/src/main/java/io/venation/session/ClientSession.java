@@ -154,7 +154,7 @@ public final class ClientSession extends Session {
         if (isEnded()) {
             return work;
         }
-        if (hasHandshake() && areFramesConnected()) {
+        if (hasHandshake && areFramesConnected()) {
             opened();
             return 1;
         }
@@ -212,8 +212,8 @@ public final class ClientSession extends Session {
 
     private void fill(final OpenRequestEncoder request) {
         request.protocol(protocol.schemaId())
-                .lowestVersion(protocol.lowestVersion())
-                .highestVersion(protocol.highestVersion())
+                .lowestVersion(protocol.version())
+                .highestVersion(protocol.version())
                 .sessionId(sessionId)
                 .replyStreamId(replyStreamId())
                 .replyPort(endpoint.replyPort(replies))
@@ -238,13 +238,14 @@ public final class ClientSession extends Session {
         }
         final OpenReplyDecoder reply =
                 new OpenReplyDecoder().wrap(buffer, offset, header.blockLength(), header.version());
-        if (reply.sessionId() != sessionId
-                || reply.version() < protocol.lowestVersion()
-                || reply.version() > protocol.highestVersion()) {
+        if (reply.sessionId() != sessionId) {
             throw new SessionException(
                     FailureCode.PROTOCOL_VIOLATION, peer() + " accepted another session than the requested one");
         }
-        version = reply.version();
+        if (reply.version() != protocol.version()) {
+            throw protocol.mismatch(protocol.version(), reply.version());
+        }
+        hasHandshake = true;
         framesSessionId = reply.framesSessionId();
         peerSuite = frames == null ? null : suite(reply.suite());
     }

@@ -1,25 +1,31 @@
 package io.venation.session;
 
+import io.venation.codec.session.FailureCode;
+
 /**
  * Describes a protocol that runs over sessions.
  *
- * @param schemaId       id of the SBE schema of its messages.
- * @param lowestVersion  lowest version of that schema that this process supports.
- * @param highestVersion highest version.
- * @param frames         direction of its stream of sealed frames.
- * @param client         name of the end that opens a session, for messages.
- * @param server         name of the other end.
- * @param command        starts a server, for messages.
+ * @param schemaId id of the SBE schema of its messages.
+ * @param version  of that schema. The handshake refuses a peer with another one.
+ * @param frames   direction of its stream of sealed frames.
+ * @param client   name of the end that opens a session, for messages.
+ * @param server   name of the other end.
+ * @param command  starts a server, for messages.
  */
-public record Protocol(
-        int schemaId,
-        int lowestVersion,
-        int highestVersion,
-        Frames frames,
-        String client,
-        String server,
-        String command) {
+public record Protocol(int schemaId, int version, Frames frames, String client, String server, String command) {
     private static final int FIRST_STREAM_ID = 12_288;
+
+    /** Ignores the lowest version. */
+    public Protocol(
+            final int schemaId,
+            final int lowestVersion,
+            final int version,
+            final Frames frames,
+            final String client,
+            final String server,
+            final String command) {
+        this(schemaId, version, frames, client, server, command);
+    }
 
     /** Direction of the sealed frames of a session. */
     public enum Frames {
@@ -37,5 +43,13 @@ public record Protocol(
     /** Returns the Aeron stream on which a server receives frames. */
     public int framesStreamId() {
         return controlStreamId() + 1;
+    }
+
+    /** Returns the failure of a handshake between two versions. */
+    SessionException mismatch(final int clientVersion, final int serverVersion) {
+        return new SessionException(
+                FailureCode.NO_COMMON_VERSION,
+                "the " + client + " has version " + clientVersion + " of the protocol, the " + server + " version "
+                        + serverVersion + ". Stop Venation at all sites, upgrade it to one release, and start it again");
     }
 }

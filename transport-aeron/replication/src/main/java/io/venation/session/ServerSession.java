@@ -22,9 +22,8 @@ final class ServerSession extends Session {
     private long sessionId;
     private int framesSessionId;
     private boolean hasPlace;
-
-    /** The version of the protocol, or 0 before the request or its copy. */
-    private int chosenVersion;
+    /** Whether the request or its copy has opened the streams. */
+    private boolean hasStreams;
 
     ServerSession(
             final SessionServer server,
@@ -42,8 +41,8 @@ final class ServerSession extends Session {
 
     @Override
     int connect() throws IOException {
-        if (!hasHandshake()) {
-            if (connection != null && chosenVersion == 0) {
+        if (!hasHandshake) {
+            if (connection != null && !hasStreams) {
                 final OpenRequestDecoder copy = connection.earlyRequests().take(image.sessionId());
                 if (copy != null) {
                     openStreams(copy);
@@ -63,7 +62,7 @@ final class ServerSession extends Session {
         }
         writer.begin(new OpenReplyEncoder())
                 .sessionId(sessionId)
-                .version(version)
+                .version(protocol.version())
                 .framesSessionId(framePublication == null ? 0 : framePublication.sessionId())
                 .suite(code(server.suite()));
         writer.end();
@@ -88,8 +87,8 @@ final class ServerSession extends Session {
         final boolean receives = protocol.frames() == Protocol.Frames.TO_SERVER;
         return "the frame stream from this " + (receives ? protocol.client() : protocol.server())
                 + " did not open: its receiver has no shared memory for another stream"
-                + (path == null ? ", or a firewall or NAT blocks it. Update Venation at both ends, or try" : ". Try")
-                + " again when other transfers have ended";
+                + (path == null ? ", or a firewall or NAT blocks it" : "")
+                + ". Try again when other transfers have ended";
     }
 
     @Override
@@ -99,13 +98,13 @@ final class ServerSession extends Session {
         }
         final OpenRequestDecoder request =
                 new OpenRequestDecoder().wrap(buffer, offset, header.blockLength(), header.version());
-        if (chosenVersion == 0) {
+        if (!hasStreams) {
             openStreams(request);
         } else if (request.sessionId() != sessionId) {
             throw new SessionException(
                     FailureCode.PROTOCOL_VIOLATION, "the request differs from its copy on the TLS connection");
         }
-        version = chosenVersion;
+        hasHandshake = true;
         progressed();
     }
 
@@ -118,7 +117,7 @@ final class ServerSession extends Session {
                         SessionEndpoint.replyTo(image.sourceIdentity(), request.replyPort(), mtu()),
                         request.replyStreamId()),
                 context.kernels()));
-        final int chosen = chooseVersion(request);
+        requireSameProtocol(request);
         server.enter();
         hasPlace = true;
         if (protocol.frames() == Protocol.Frames.TO_SERVER) {
@@ -126,10 +125,10 @@ final class ServerSession extends Session {
         } else {
             framePublication = own(publish(framesChannel(request.framesPort()), request.framesStreamId()));
         }
-        chosenVersion = chosen;
+        hasStreams = true;
     }
 
-    /** A client of release 0.1.0 has no path. It receives at the ports in its request. */
+    /** If an end has an external driver, there is no path. The client then receives at the ports in its request. */
     private void findPath() {
         final NetworkPaths paths = NetworkPaths.of(context.aeron());
         if (connection != null) {
@@ -162,24 +161,15 @@ final class ServerSession extends Session {
         }
     }
 
-    /** Returns the highest version that both ends support. */
-    private int chooseVersion(final OpenRequestDecoder request) {
-        final int common = Math.min(request.highestVersion(), protocol.highestVersion());
-        if (request.protocol() != protocol.schemaId()
-                || common < Math.max(request.lowestVersion(), protocol.lowestVersion())) {
+    private void requireSameProtocol(final OpenRequestDecoder request) {
+        if (request.protocol() != protocol.schemaId()) {
             throw new SessionException(
-                    FailureCode.NO_COMMON_VERSION,
-                    "no common version: the " + protocol.client() + " supports "
-                            + versions(request.protocol(), request.lowestVersion(), request.highestVersion())
-                            + ", the " + protocol.server() + " "
-                            + versions(protocol.schemaId(), protocol.lowestVersion(), protocol.highestVersion())
-                            + ". Update the older one");
+                    FailureCode.PROTOCOL_VIOLATION,
+                    "protocol " + request.protocol() + " of the request is unknown, expected " + protocol.schemaId());
         }
-        return common;
-    }
-
-    private static String versions(final int schemaId, final int lowest, final int highest) {
-        return "versions " + lowest + " to " + highest + " of protocol " + schemaId;
+        if (request.highestVersion() != protocol.version()) {
+            throw protocol.mismatch(request.highestVersion(), protocol.version());
+        }
     }
 
     @Override
@@ -228,7 +218,7 @@ final class ServerSession extends Session {
 
     /** Returns whether the session reads a frame stream now, or will read it after its handshake. */
     boolean needs(final Image frames) {
-        return !isEnded() && hasHandshake() && framesSessionId == frames.sessionId();
+        return !isEnded() && hasHandshake && framesSessionId == frames.sessionId();
     }
 
     boolean isReading(final Image frames) {

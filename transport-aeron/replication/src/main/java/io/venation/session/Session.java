@@ -23,7 +23,7 @@ import org.agrona.DirectBuffer;
 
 /**
  * One end of a session: a control stream in each direction, and one stream of sealed frames, in the direction that the
- * {@link Protocol} determines. A session does the handshake, chooses the version of the protocol, detects that the peer is
+ * {@link Protocol} determines. A session does the handshake, refuses another version of the protocol, detects that the peer is
  * silent or gone, and tells both ends the reason for a failure. The {@link SessionHandler} only implements the messages of
  * its protocol.
  *
@@ -31,7 +31,7 @@ import org.agrona.DirectBuffer;
  *
  * <pre>
  *   client                                   server
- *     OpenRequest: versions, streams  ─────►   refuses, or opens its streams
+ *     OpenRequest: version, streams   ─────►   refuses, or opens its streams
  *     first request of the protocol   ─────►   waits in the stream
  *                                     ◄─────   OpenReply: version
  *     messages of the protocol        ◄────►
@@ -67,7 +67,9 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     /** Null at a client before the reply. */
     ControlReader reader;
 
-    int version;
+    /** Whether the handshake message of the peer has arrived. */
+    boolean hasHandshake;
+
     Suite peerSuite;
     Image frameImage;
     ExclusivePublication framePublication;
@@ -109,11 +111,6 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     /** Receives the handshake message of the peer. */
     abstract void onHandshake(MessageHeaderDecoder header, DirectBuffer buffer, int offset);
 
-    /** Returns whether the handshake message of the peer has arrived. */
-    final boolean hasHandshake() {
-        return version != 0;
-    }
-
     /**
      * Returns the address of the peer.
      *
@@ -142,7 +139,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     /**
      * Returns what the probes of the network path have found. Each call allocates.
      *
-     * @return null if there are no probes: on IPC, on loopback without keys, with an external driver, and if the peer is release 0.1.0.
+     * @return null if there are no probes: on IPC, on loopback without keys, and if an end has an external driver.
      */
     public final PathStatus path() {
         return path == null || !path.isSupported() ? null : PathStatus.of(path);
@@ -293,10 +290,10 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     /**
      * Returns the version of the protocol that both ends use.
      *
-     * @return a version that both ends support; 0 at a client before the reply.
+     * @return that of the protocol.
      */
     public final int version() {
-        return version;
+        return protocol.version();
     }
 
     /**
@@ -384,14 +381,14 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     @Override
     public final boolean isReadyFor(final MessageHeaderDecoder header) {
         return header.schemaId() != protocol.schemaId()
-                || !hasHandshake()
+                || !hasHandshake
                 || state == State.OPEN && handler.isReadyFor(header.templateId());
     }
 
     @Override
     public final void onMessage(final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset) {
         if (header.schemaId() == protocol.schemaId()) {
-            if (!hasHandshake()) {
+            if (!hasHandshake) {
                 throw new SessionException(FailureCode.PROTOCOL_VIOLATION, "the first message is not a handshake");
             }
             handler.onMessage(header, buffer, offset);
@@ -406,7 +403,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
             case FailureDecoder.TEMPLATE_ID ->
                 onFailure(new FailureDecoder().wrap(buffer, offset, header.blockLength(), header.version()));
             case CloseDecoder.TEMPLATE_ID -> {
-                if (!hasHandshake() || !handler.canBeClosed()) {
+                if (!hasHandshake || !handler.canBeClosed()) {
                     throw new SessionException(
                             FailureCode.PROTOCOL_VIOLATION, peer() + " closed the session before its end");
                 }
@@ -414,7 +411,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
                 end(null);
             }
             default -> {
-                if (hasHandshake()) {
+                if (hasHandshake) {
                     throw new SessionException(
                             FailureCode.PROTOCOL_VIOLATION, "session message of unknown kind " + header.templateId());
                 }

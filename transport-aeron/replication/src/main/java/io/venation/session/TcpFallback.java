@@ -9,7 +9,7 @@ public enum TcpFallback {
     AUTO(TunnelEnd.PATH | TunnelEnd.TCP_ALLOWED),
     /** Never. If UDP is blocked, sessions fail. */
     NEVER(TunnelEnd.PATH),
-    /** Always. Only a client of release 0.1.0 still uses UDP. */
+    /** Always. */
     ALWAYS(TunnelEnd.PATH | TunnelEnd.TCP_ALLOWED | TunnelEnd.TCP_FORCED);
 
     /** System property of the default: {@code auto}, {@code never} or {@code always}. */

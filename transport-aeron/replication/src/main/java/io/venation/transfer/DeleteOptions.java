@@ -3,7 +3,7 @@ package io.venation.transfer;
 /**
  * Controls {@link TransferFeature#DELETE}.
  *
- * @param guard selects the mistakes that the receiver refuses. A receiver of release 0.1.1 refuses none.
+ * @param guard selects the mistakes that the receiver refuses.
  * @param limit the largest number of entries to delete, or {@link #NO_LIMIT}. If more are surplus, the transfer is incomplete.
  * @param isBefore whether the deletion precedes the copy, to make room for it.
  */

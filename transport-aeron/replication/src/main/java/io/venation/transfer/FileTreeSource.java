@@ -15,9 +15,8 @@ final class FileTreeSource implements ObjectSource {
             final Path source,
             final SendOptions options,
             final LongConsumer progress,
-            final int highestVersion,
             final Consumer<String> onWarning) {
-        storer = new FileTreeImporter(window, progress, highestVersion, onWarning);
+        storer = new FileTreeImporter(window, progress, onWarning);
         storer.begin(source, options.source(), options.omitted());
     }
 

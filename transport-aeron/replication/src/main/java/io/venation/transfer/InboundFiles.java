@@ -129,8 +129,7 @@ final class InboundFiles implements InboundContent {
                 final DirectoryBeginDecoder message =
                         new DirectoryBeginDecoder().wrap(buffer, offset, blockLength, version);
                 requireNoFile();
-                target.makeDirectory(
-                        request.entry(message.pathLength(), message::getPath), announcedMode(session, message.mode()));
+                target.makeDirectory(request.entry(message.pathLength(), message::getPath), message.mode());
             }
             case FileBeginDecoder.TEMPLATE_ID ->
                 onFileBegin(new FileBeginDecoder().wrap(buffer, offset, blockLength, version));
@@ -191,11 +190,6 @@ final class InboundFiles implements InboundContent {
             }
             default -> throw InboundTransfer.unexpected(header);
         }
-    }
-
-    /** Returns the mode that precedes the contents of a directory. An older sender announces none, which limits nothing. */
-    static int announcedMode(final Session session, final int field) {
-        return session.version() >= TransferProtocol.MODES_VERSION ? field : 0777;
     }
 
     private void requireNoFile() {

@@ -7,7 +7,6 @@ import io.venation.codec.transfer.ChunkedFileBeginDecoder;
 import io.venation.codec.transfer.EntryOutcome;
 import io.venation.codec.transfer.EntryReportEncoder;
 import io.venation.codec.transfer.ExcludeDecoder;
-import io.venation.codec.transfer.FileAbortDecoder;
 import io.venation.codec.transfer.HardLinkDecoder;
 import io.venation.codec.transfer.KeepDecoder;
 import io.venation.codec.transfer.OfferDecoder;
@@ -66,16 +65,14 @@ final class InboundRequest implements AutoCloseable {
         this.session = session;
         this.heap = heap;
         message.getSource(source, 0, source.length);
-        bits = session.version() >= TransferProtocol.FEATURES_VERSION ? message.features() : 0;
+        bits = message.features();
         features = TransferFeature.ofBits(bits);
-        final boolean isCurrent = session.version() >= TransferProtocol.DELETION_VERSION;
-        deleteLimit = isCurrent ? Math.max(0, message.deleteLimit()) : DeleteOptions.NO_LIMIT;
-        place = isCurrent ? EntryFields.path(message.placeLength(), message::getPlace) : new byte[0];
-        final int deletionBits = isCurrent && has(TransferFeature.DELETE)
+        deleteLimit = Math.max(0, message.deleteLimit());
+        place = EntryFields.path(message.placeLength(), message::getPlace);
+        final int deletionBits = has(TransferFeature.DELETE)
                 ? TransferProtocol.GUARD | TransferProtocol.GUARD_NAME | TransferProtocol.DELETE_BEFORE
                 : 0;
-        if ((bits & ~(TransferProtocol.UPDATE | TransferProtocol.CONTINUE | deletionBits))
-                != TransferFeature.bits(features)) {
+        if ((bits & ~(TransferProtocol.CONTINUE | deletionBits)) != TransferFeature.bits(features)) {
             throw new SessionException(FailureCode.PROTOCOL_VIOLATION, "the sender requests unknown features");
         }
     }
@@ -99,7 +96,6 @@ final class InboundRequest implements AutoCloseable {
     /** Refuses a message of a feature that was not requested, and therefore not permitted. */
     void requireRequested(final MessageHeaderDecoder header) {
         final boolean isRequested = switch (header.templateId()) {
-            case FileAbortDecoder.TEMPLATE_ID -> session.version() >= TransferProtocol.FEATURES_VERSION;
             case ChangeCheckDecoder.TEMPLATE_ID, ChunkedFileBeginDecoder.TEMPLATE_ID, OfferDecoder.TEMPLATE_ID ->
                 has(TransferFeature.INCREMENTAL);
             case ExcludeDecoder.TEMPLATE_ID, KeepDecoder.TEMPLATE_ID -> has(TransferFeature.DELETE);
@@ -115,24 +111,20 @@ final class InboundRequest implements AutoCloseable {
     /** Returns the options of the target. A single file is the whole transfer, so its failure always ends it. */
     TargetOptions targetOptions(final boolean isFile) {
         final boolean continues = (bits & TransferProtocol.CONTINUE) != 0 && !isFile;
-        final TargetOptions options = (bits & TransferProtocol.UPDATE) == 0
-                ? TargetOptions.refusing().rewrite()
-                : new TargetOptions((path, failure) -> {
-                            if (!continues) {
-                                throw failure;
-                            }
-                            onFailure(path, failure);
-                        })
-                        .incremental()
-                        .source(source)
-                        .description(place)
-                        .indexHeap(heap::tryTake);
+        final TargetOptions options = new TargetOptions((path, failure) -> {
+                    if (!continues) {
+                        throw failure;
+                    }
+                    onFailure(path, failure);
+                })
+                .incremental()
+                .source(source)
+                .description(place)
+                .indexHeap(heap::tryTake)
+                .onWarning((path, text) -> report(EntryOutcome.WARNING, path, text));
         if (has(TransferFeature.DELETE)) {
             options.delete((path, isDirectory) -> excludes.excludes(path, isDirectory), this::onDeleted)
                     .deleteLimit(deleteLimit);
-        }
-        if (session.version() >= TransferProtocol.DELETION_VERSION) {
-            options.onWarning((path, text) -> report(EntryOutcome.WARNING, path, text));
         }
         if ((bits & TransferProtocol.GUARD) != 0) {
             options.refuseMistakes((bits & TransferProtocol.GUARD_NAME) != 0 ? name : new byte[0]);
@@ -169,9 +161,7 @@ final class InboundRequest implements AutoCloseable {
 
     /** Returns a stamp for the index, or null if the file cannot be recorded there. */
     byte[] indexStamp(final long stamp) {
-        return (bits & TransferProtocol.UPDATE) != 0 && stamp != TransferProtocol.NO_STAMP && heap.tryTake(ENTRY_BYTES)
-                ? EntryFields.stamp(stamp)
-                : null;
+        return stamp != TransferProtocol.NO_STAMP && heap.tryTake(ENTRY_BYTES) ? EntryFields.stamp(stamp) : null;
     }
 
     /** Returns null unless owners were requested. */
@@ -198,15 +188,13 @@ final class InboundRequest implements AutoCloseable {
     /** Receives the end of a transfer of files, and returns whether the deletion is due. */
     boolean onEnd(final TransferEndDecoder message) {
         onScanEnd();
-        final boolean isComplete = onEnd(message.unreadCount())
-                || (session.version() >= TransferProtocol.DELETION_VERSION
-                        && message.unreadCount() == message.busyCount());
+        final boolean isComplete = onEnd(message.unreadCount()) || message.unreadCount() == message.busyCount();
         return isComplete && !deletesBefore();
     }
 
     /** Receives the number of entries that the sender could not read, and returns whether it has read all. */
     boolean onEnd(final long unreadCount) {
-        if (session.version() < TransferProtocol.FEATURES_VERSION || unreadCount == 0) {
+        if (unreadCount == 0) {
             return true;
         }
         failedCount += Math.clamp(unreadCount, 1, Integer.MAX_VALUE);

@@ -139,7 +139,7 @@ final class InboundTransfer implements SessionHandler {
 
     private void onRequest(final TransferRequestDecoder request) throws IOException {
         name = ControlText.bytes(request.nameLength(), RawPath.LENGTH_LIMIT, request::getName);
-        final int mode = InboundFiles.announcedMode(session, request.mode());
+        final int mode = request.mode();
         requested = new InboundRequest(session, request, name, heap.share());
         if (policy.isPreviewOnly() && !requested.has(TransferFeature.DRY_RUN)) {
             throw new SessionException("this receiver accepts only dry runs: send with --dry-run");

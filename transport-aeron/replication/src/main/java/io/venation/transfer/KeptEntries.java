@@ -65,7 +65,7 @@ final class KeptEntries implements AutoCloseable {
 
     /** Keeps an entry that has failed because it changed or vanished. */
     void keepBusy(final byte[] relative) {
-        if (deletes && session.version() >= TransferProtocol.DELETION_VERSION) {
+        if (deletes) {
             keep(relative);
             busyCount++;
         }

@@ -1,8 +1,6 @@
 package io.venation.transfer;
 
 import io.venation.codec.transfer.TransferRequestEncoder;
-import io.venation.session.Session;
-import io.venation.session.SessionException;
 
 /** Applies the {@link DeleteOptions} of a sender in all its sessions. One thread: the sending agent. */
 final class OutboundDeletion {
@@ -29,16 +27,11 @@ final class OutboundDeletion {
     }
 
     /** Writes the features and the limit of a request. */
-    void request(final Session session, final TransferRequestEncoder request) {
+    void request(final TransferRequestEncoder request) {
         final boolean isLimited = options.limit() != DeleteOptions.NO_LIMIT;
         int bits = send.bits();
         if (send.has(TransferFeature.DELETE)) {
-            if (session.version() >= TransferProtocol.DELETION_VERSION) {
-                bits |= options.guardBits() | (isBefore() ? TransferProtocol.DELETE_BEFORE : 0);
-            } else if (isLimited || options.isBefore()) {
-                throw new SessionException(session.peer() + " is too old for "
-                        + (isLimited ? "--max-delete" : "--delete-before") + ": upgrade Venation there");
-            }
+            bits |= options.guardBits() | (isBefore() ? TransferProtocol.DELETE_BEFORE : 0);
         }
         request.features(bits).deleteLimit(isLimited && hasStarted ? 0 : options.limit());
     }

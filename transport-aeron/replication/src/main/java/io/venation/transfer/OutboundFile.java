@@ -9,7 +9,6 @@ import io.venation.codec.transfer.FileEndEncoder;
 import io.venation.file.EntryState;
 import io.venation.file.FileTreeWalk;
 import io.venation.file.LiveFile;
-import io.venation.file.RawPath;
 import io.venation.file.internal.CopiedModes;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.SealedFrameLayout;
@@ -79,9 +78,7 @@ final class OutboundFile implements AutoCloseable {
         this.chunks = chunks;
         this.onSent = onSent;
         file = new LiveFile(walk);
-        if ((options.bits() & TransferProtocol.UPDATE) != 0) { // the receiver records the stamps
-            file.revealMappedWrites();
-        }
+        file.revealMappedWrites(); // the receiver records the stamps
     }
 
     /** Begins a file. Sends nothing if the file that it opens is not the expected one. */
@@ -229,10 +226,6 @@ final class OutboundFile implements AutoCloseable {
 
     /** The next file waits for the reply. Its frames could overtake this message, and would then count as the rest of this file. */
     private void abort() {
-        if (session.version() < TransferProtocol.FEATURES_VERSION) {
-            throw new SessionException(RawPath.printable(walk.path()) + " changed or failed while it was read, and "
-                    + session.peer() + " is too old to continue without it: upgrade Venation there, or use --exclude");
-        }
         session.out().begin(new FileAbortEncoder()).frameCount(frames.count());
         session.out().end();
         position = 0;

@@ -101,13 +101,13 @@ final class OutboundFiles implements OutboundContent {
         this.options = options;
         this.sent = sent;
         this.onWarning = onWarning;
-        modes = new CopiedModes(session.version() >= TransferProtocol.MODES_VERSION, onWarning);
+        modes = new CopiedModes(onWarning);
         sent.begin();
         walk = new FileTreeWalk(root, options.source(), options.omitted());
         kept = new KeptEntries(session, root, options, deletion, onWarning);
         kept.watch(walk);
         movedWalk = walk;
-        if (!sent.isEmpty() && session.version() >= TransferProtocol.FILE_CHECK_VERSION) {
+        if (!sent.isEmpty()) {
             checkWalk = new FileTreeWalk(root, options.source(), new OmittedEntries());
         }
         final boolean sendsChanges = options.has(TransferFeature.INCREMENTAL) && !options.has(TransferFeature.DRY_RUN);

@@ -6,7 +6,6 @@ import io.venation.codec.transfer.OfferReplyDecoder;
 import io.venation.file.OmittedEntries;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
-import io.venation.object.ObjectLayout;
 import io.venation.receipt.Digest;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
@@ -51,25 +50,15 @@ final class OutboundObject implements OutboundContent {
         this.session = session;
         this.frames = frames;
         omitted = options.omitted();
-        final int highestVersion = session.version() >= TransferProtocol.MODES_VERSION
-                ? ObjectLayout.EXTENDED_VERSION
-                : ObjectLayout.VERSION;
         switch (content) {
             case final TransferSource.Files files -> {
                 window = new OfferWindow(kernels, digestAlgorithm, digest -> FrameSource.NOT_FOUND);
-                source = new FileTreeSource(
-                        window, files.path(), options, bytes -> byteCount = bytes, highestVersion, onWarning);
+                source = new FileTreeSource(window, files.path(), options, bytes -> byteCount = bytes, onWarning);
             }
             case final TransferSource.StoredObject object -> {
                 window = new OfferWindow(kernels, digestAlgorithm, object.frames());
                 source = new StoredSource(
-                        window,
-                        object.frames(),
-                        object.root(),
-                        kernels,
-                        digestAlgorithm,
-                        bytes -> byteCount = bytes,
-                        highestVersion);
+                        window, object.frames(), object.root(), kernels, digestAlgorithm, bytes -> byteCount = bytes);
             }
         }
         offers = new FrameOffers(

@@ -56,7 +56,6 @@ final class OutboundTransfer implements SessionHandler {
     /** Null before the receiver's reply. */
     private volatile OutboundContent content;
 
-    private boolean isRequested;
     private long deletedCount;
     private long droppedCount;
     private long droppedBytes;
@@ -94,20 +93,12 @@ final class OutboundTransfer implements SessionHandler {
         final FrameSealer sealer = new FrameSealer(context.kernels(), suite, true);
         frames = new FrameOutput(
                 session, new FramePublication(session.framePublication(), sealer, context.totals()), context.kernels());
-        if (options.features()
-                .isEmpty()) { // else wait for the version, because an older receiver would ignore the features
-            request();
-        }
+        request();
     }
 
     private void request() {
-        if (!options.features().isEmpty() && session.version() < TransferProtocol.FEATURES_VERSION) {
-            throw new SessionException(session.peer() + " is too old for " + TransferFeature.options(options.features())
-                    + ": upgrade Venation there");
-        }
-        isRequested = true;
         final TransferRequestEncoder request = session.out().begin(new TransferRequestEncoder());
-        deletion.request(session, request);
+        deletion.request(request);
         switch (source) {
             case final TransferSource.Files files -> {
                 final byte[] digest = SourcePaths.digest(files.path());
@@ -142,9 +133,7 @@ final class OutboundTransfer implements SessionHandler {
     @Override
     public int onTurn() throws IOException {
         if (content == null) {
-            if (session.flush() == 1 && !isRequested) {
-                request();
-            }
+            session.flush();
             return session.await(REPLY_NS, "has not replied");
         }
         if (content.isSent()) { // only the receiver has work to do
@@ -215,12 +204,11 @@ final class OutboundTransfer implements SessionHandler {
                     "the receiver confirmed chain head " + HexFormat.of().formatHex(head) + " over "
                             + message.frameCount() + " frames, which differs from the sent frames");
         }
-        if (session.version() >= TransferProtocol.MODES_VERSION && message.refusedModeCount() > 0) {
+        if (message.refusedModeCount() > 0) {
             onWarning.accept(CopiedModes.refusedBits(message.refusedModeCount()));
         }
         deletedCount = options.has(TransferFeature.DELETE) ? message.deletedCount() : 0;
-        if (session.version() >= TransferProtocol.FEATURES_VERSION
-                && !options.omitted().isComplete()) {
+        if (!options.omitted().isComplete()) {
             droppedCount = Math.clamp(message.droppedCount(), 0, content.fileCount());
             droppedBytes = Math.clamp(message.droppedBytes(), 0, content.byteCount());
         }

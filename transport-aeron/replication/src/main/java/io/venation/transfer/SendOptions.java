@@ -6,7 +6,7 @@ import io.venation.file.SourceOptions;
 import java.util.Set;
 
 /**
- * Contains the settings of a sender of files. With them, an entry replaces one of another kind at the receiver.
+ * Contains the settings of a sender of files.
  *
  * @param source    selects the entries. Unless it is strict, a transfer can succeed without some of them.
  * @param features  requested from the receiver.
@@ -41,11 +41,7 @@ public record SendOptions(
 
     /** Returns the features of the request. */
     int bits() {
-        return equals(NONE)
-                ? 0
-                : TransferFeature.bits(features)
-                        | TransferProtocol.UPDATE
-                        | (source.isStrict() ? 0 : TransferProtocol.CONTINUE);
+        return TransferFeature.bits(features) | (source.isStrict() ? 0 : TransferProtocol.CONTINUE);
     }
 
     long uid(final EntryState state) {

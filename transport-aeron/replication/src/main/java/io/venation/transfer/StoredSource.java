@@ -1,6 +1,5 @@
 package io.venation.transfer;
 
-import io.venation.frame.OffHeap;
 import io.venation.graph.FrameReference;
 import io.venation.graph.FrameWalk;
 import io.venation.graph.NodeVisitor;
@@ -10,7 +9,6 @@ import io.venation.hashing.FrameKernels;
 import io.venation.object.FrameFault;
 import io.venation.object.FrameLoader;
 import io.venation.object.ObjectFault;
-import io.venation.object.ObjectLayout;
 import io.venation.object.ReferenceKind;
 import io.venation.object.ReferenceVisitor;
 import io.venation.receipt.Digest;
@@ -30,8 +28,6 @@ final class StoredSource implements ObjectSource, NodeVisitor {
     private final Digest root;
     private final LongConsumer progress;
     private final FrameWalk walk;
-    /** The highest version of directory nodes that the receiver reads. */
-    private final int highestVersion;
 
     private boolean isBegun;
     private long byteCount;
@@ -43,11 +39,9 @@ final class StoredSource implements ObjectSource, NodeVisitor {
             final Digest root,
             final FrameKernels kernels,
             final DigestAlgorithm digestAlgorithm,
-            final LongConsumer progress,
-            final int highestVersion) {
+            final LongConsumer progress) {
         this.window = window;
         this.root = root;
-        this.highestVersion = highestVersion;
         this.progress = progress;
         walk = new FrameWalk(new FrameLoader(frames, kernels, digestAlgorithm)::load, this);
     }
@@ -68,12 +62,6 @@ final class StoredSource implements ObjectSource, NodeVisitor {
 
     @Override
     public void onNode(final long digest, final long frame, final FrameReference node) {
-        if (node.kind() == ReferenceKind.DIRECTORY
-                && OffHeap.getU8(frame + ObjectLayout.VERSION_OFFSET) > highestVersion) {
-            throw new SessionException(
-                    "the object has directories with sticky, setgid or other attributes that the receiver's"
-                            + " older version cannot store. Upgrade Venation there, or send the files instead");
-        }
         window.add(digest);
         if (node.kind() == ReferenceKind.FILE && node.level() == ReferenceVisitor.ROOT) {
             fileCount++;

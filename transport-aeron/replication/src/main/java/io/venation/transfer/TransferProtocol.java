@@ -7,30 +7,14 @@ import io.venation.session.Protocol;
 final class TransferProtocol {
     static final Protocol PROTOCOL = new Protocol(
             TransferRequestEncoder.SCHEMA_ID,
-            1,
             TransferRequestEncoder.SCHEMA_VERSION,
             Protocol.Frames.TO_SERVER,
             "sender",
             "receiver",
             "venation receive");
 
-    /** The receiver answers questions about files from this version on. */
-    static final int FILE_CHECK_VERSION = 2;
-
-    /** From this version on, a directory's mode precedes its contents and has sticky and setgid, and objects can have nodes of version 2. */
-    static final int MODES_VERSION = 3;
-
-    /** From this version on, a request has features, and a file can be abandoned. */
-    static final int FEATURES_VERSION = 4;
-
-    /** Bit of a request: an entry replaces one of another kind, and the receiver records the stamps of files. */
-    static final int UPDATE = 32;
-
     /** Bit of a request: the receiver reports an entry that it cannot write, and continues. */
     static final int CONTINUE = 64;
-
-    /** From this version on, a request describes the place of its source, and controls the deletion. */
-    static final int DELETION_VERSION = 5;
 
     /** Bit of a request: the receiver refuses a deletion that is almost surely a mistake. */
     static final int GUARD = 128;

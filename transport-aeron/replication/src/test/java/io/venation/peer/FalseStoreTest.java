@@ -96,9 +96,9 @@ class FalseStoreTest {
         /** Index of the byte of the second frame that is changed after the seal; negative for none. */
         int changedByte = -1;
 
-        int version = 1;
-        /** Precedes each frame from version 2 on. */
-        long prefix;
+        int version = PeerProtocol.PROTOCOL.version();
+        /** Precedes each frame. */
+        long prefix = FramePrefix.of(0, SealedFrameLayout.LENGTH);
 
         boolean isSilent;
         /** Whether the frames of the first request wait until the second one arrives. */
@@ -203,11 +203,9 @@ class FalseStoreTest {
             if (sequence++ == 1 && changedByte >= 0) {
                 sealed.putByte(changedByte, (byte) ~sealed.getByte(changedByte));
             }
-            if (version > 1) {
-                final UnsafeBuffer bytes = new UnsafeBuffer(new byte[FramePrefix.LENGTH]);
-                bytes.putLong(0, prefix);
-                until(() -> frames.offer(bytes) >= 0);
-            }
+            final UnsafeBuffer bytes = new UnsafeBuffer(new byte[FramePrefix.LENGTH]);
+            bytes.putLong(0, prefix);
+            until(() -> frames.offer(bytes) >= 0);
             until(() -> frames.offer(sealed, 0, SealedFrameLayout.LENGTH) >= 0);
         }
 
@@ -322,14 +320,12 @@ class FalseStoreTest {
 
     @Test
     void shouldRefuseAFrameWithADamagedPrefix() {
-        store.version = 2;
         store.prefix = FramePrefix.of(0, SealedFrameLayout.LENGTH) ^ 1;
         assertEquals("the frame stream is malformed", refusal());
     }
 
     @Test
     void shouldRefuseAFrameOfAnotherLane() {
-        store.version = 2;
         store.prefix = FramePrefix.of(1, SealedFrameLayout.LENGTH);
         assertEquals("frame of lane 1", refusal());
     }
@@ -503,10 +499,10 @@ class FalseStoreTest {
 
     @Test
     void shouldRejectAVersionThatItDoesNotSupport() {
-        store.version = 3;
+        store.version = 2;
         final String message =
                 assertThrows(SessionException.class, this::connect).getMessage();
-        assertTrue(message.contains("accepted another session"), message);
+        assertTrue(message.contains("the store version 2. Stop Venation at all sites"), message);
     }
 
     @Test

@@ -50,8 +50,8 @@ final class PeerForger implements AutoCloseable, ControlReader.Consumer {
     PeerForger hello(final Consumer<OpenRequestEncoder> change) throws Exception {
         final OpenRequestEncoder hello = control.begin(new OpenRequestEncoder())
                 .protocol(PeerProtocol.PROTOCOL.schemaId())
-                .lowestVersion(1)
-                .highestVersion(1)
+                .lowestVersion(PeerProtocol.PROTOCOL.version())
+                .highestVersion(PeerProtocol.PROTOCOL.version())
                 .sessionId(streamId)
                 .framesSessionId(0)
                 .suite((short) 0)

@@ -85,9 +85,9 @@ class ServeRefusalTest {
     void shouldRefuseHellosThatAreNone() throws Exception {
         try (PeerForger peer = new PeerForger(serve)) {
             assertEquals(
-                    "no common version: the peer supports versions 3 to 4 of protocol 18, the store versions 1 to 2 of protocol"
-                            + " 18. Update the older one",
-                    peer.hello(hello -> hello.lowestVersion(3).highestVersion(4))
+                    "the peer has version 2 of the protocol, the store version 3."
+                            + " Stop Venation at all sites, upgrade it to one release, and start it again",
+                    peer.hello(hello -> hello.lowestVersion(1).highestVersion(2))
                             .failure());
         }
         try (PeerForger peer = new PeerForger(serve)) {

@@ -80,20 +80,20 @@ import org.agrona.sbe.MessageEncoderFlyweight;
 final class HostilePeer implements FuzzTest.Target {
     /** The end of a protocol that receives the messages. */
     enum End {
-        RECEIVE_FILES(TransferRequestEncoder.SCHEMA_ID, Protocol.Frames.TO_SERVER, true),
-        SEND_FILES(TransferRequestEncoder.SCHEMA_ID, Protocol.Frames.TO_SERVER, false),
-        RECEIVE_OBJECT(TransferRequestEncoder.SCHEMA_ID, Protocol.Frames.TO_SERVER, true),
-        SEND_OBJECT(TransferRequestEncoder.SCHEMA_ID, Protocol.Frames.TO_SERVER, false),
-        SERVE_STORE(FramesRequestEncoder.SCHEMA_ID, Protocol.Frames.TO_CLIENT, true),
-        READ_STORE(FramesRequestEncoder.SCHEMA_ID, Protocol.Frames.TO_CLIENT, false),
-        LINK_SOURCE(FollowRequestEncoder.SCHEMA_ID, Protocol.Frames.TO_CLIENT, true),
-        LINK_SINK(FollowRequestEncoder.SCHEMA_ID, Protocol.Frames.TO_CLIENT, false);
+        RECEIVE_FILES(new TransferRequestEncoder(), Protocol.Frames.TO_SERVER, true),
+        SEND_FILES(new TransferRequestEncoder(), Protocol.Frames.TO_SERVER, false),
+        RECEIVE_OBJECT(new TransferRequestEncoder(), Protocol.Frames.TO_SERVER, true),
+        SEND_OBJECT(new TransferRequestEncoder(), Protocol.Frames.TO_SERVER, false),
+        SERVE_STORE(new FramesRequestEncoder(), Protocol.Frames.TO_CLIENT, true),
+        READ_STORE(new FramesRequestEncoder(), Protocol.Frames.TO_CLIENT, false),
+        LINK_SOURCE(new FollowRequestEncoder(), Protocol.Frames.TO_CLIENT, true),
+        LINK_SINK(new FollowRequestEncoder(), Protocol.Frames.TO_CLIENT, false);
 
         private final Protocol protocol;
         private final boolean isServer;
 
-        End(final int schemaId, final Protocol.Frames frames, final boolean isServer) {
-            protocol = new Protocol(schemaId, 1, 1, frames, "", "", "");
+        End(final MessageEncoderFlyweight message, final Protocol.Frames frames, final boolean isServer) {
+            protocol = new Protocol(message.sbeSchemaId(), message.sbeSchemaVersion(), frames, "", "", "");
             this.isServer = isServer;
         }
 
@@ -387,18 +387,32 @@ final class HostilePeer implements FuzzTest.Target {
 
         /** If this is a handshake with a frame stream, replaces the session of that stream. */
         void replaceFramesSession(final IntPredicate old, final int replacement) {
-            final int fieldOffset = HEADER_LENGTH
-                    + switch (sbeSchemaId() << Short.SIZE | sbeTemplateId()) {
-                        case OpenRequestEncoder.SCHEMA_ID << Short.SIZE | OpenRequestEncoder.TEMPLATE_ID ->
-                            OpenRequestEncoder.framesSessionIdEncodingOffset();
-                        case OpenReplyEncoder.SCHEMA_ID << Short.SIZE | OpenReplyEncoder.TEMPLATE_ID ->
-                            OpenReplyEncoder.framesSessionIdEncodingOffset();
-                        default -> message.capacity();
-                    };
+            final int fieldOffset = handshakeOffset(
+                    OpenRequestEncoder.framesSessionIdEncodingOffset(),
+                    OpenReplyEncoder.framesSessionIdEncodingOffset());
             if (fieldOffset + Integer.BYTES <= message.capacity()
                     && old.test(message.getInt(fieldOffset, ByteOrder.LITTLE_ENDIAN))) {
                 message.putInt(fieldOffset, replacement, ByteOrder.LITTLE_ENDIAN);
             }
+        }
+
+        /** If this is a handshake with an earlier version, replaces that. Otherwise each new version would void the corpus. */
+        void raiseVersion(final int current) {
+            final int fieldOffset = handshakeOffset(
+                    OpenRequestEncoder.highestVersionEncodingOffset(), OpenReplyEncoder.versionEncodingOffset());
+            if (fieldOffset + Short.BYTES <= message.capacity() && field(fieldOffset) < current) {
+                message.putShort(fieldOffset, (short) current, ByteOrder.LITTLE_ENDIAN);
+            }
+        }
+
+        /** Returns the offset of a field of the handshake, or one beyond the end if this is another message. */
+        private int handshakeOffset(final int inRequest, final int inReply) {
+            return HEADER_LENGTH
+                    + switch (sbeSchemaId() << Short.SIZE | sbeTemplateId()) {
+                        case OpenRequestEncoder.SCHEMA_ID << Short.SIZE | OpenRequestEncoder.TEMPLATE_ID -> inRequest;
+                        case OpenReplyEncoder.SCHEMA_ID << Short.SIZE | OpenReplyEncoder.TEMPLATE_ID -> inReply;
+                        default -> message.capacity();
+                    };
         }
 
         @Override
@@ -465,6 +479,7 @@ final class HostilePeer implements FuzzTest.Target {
         private static final FragmentHandler IGNORE = (buffer, offset, length, header) -> {};
 
         private final List<byte[]> messages;
+        private final int version;
         private final ControlWriter control;
         private final Subscription replies;
         /** A publication without frames, or a subscription. */
@@ -475,6 +490,7 @@ final class HostilePeer implements FuzzTest.Target {
 
         Attacker(final End end, final List<byte[]> messages) {
             this.messages = messages;
+            version = end.protocol.version();
             control = new ControlWriter(
                     aeron.addExclusivePublication(CONTROL_CHANNEL, end.streamId(end.isServer)), kernels);
             replies = aeron.addSubscription("aeron:ipc", end.streamId(!end.isServer));
@@ -493,7 +509,7 @@ final class HostilePeer implements FuzzTest.Target {
                     && idleTurns >= IDLE_TURNS_BEFORE_MESSAGE
                     && control.isConnected()
                     && control.flush() == 1) {
-                message.with(messages.get(sentCount++).clone());
+                message.with(messages.get(sentCount++).clone()).raiseVersion(version);
                 if (frameStream instanceof final ExclusivePublication sent) {
                     message.replaceFramesSession(session -> session == FRAMES_SESSION_ID, sent.sessionId());
                 }

@@ -42,8 +42,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Follows the terms of senders that vanish and leave unread data. For the server, a cut line equals a killed process. */
 @SmallProfile
 final class KilledSenderTest {
-    private static final Protocol PROTOCOL = new Protocol(
-            PositionRequestEncoder.SCHEMA_ID, 1, 1, Protocol.Frames.TO_SERVER, "client", "server", "serve");
+    private static final Protocol PROTOCOL =
+            new Protocol(PositionRequestEncoder.SCHEMA_ID, 1, Protocol.Frames.TO_SERVER, "client", "server", "serve");
     /** Longer than the one second that the driver's clock advances during a pause. Aeron's timeout is twice as long. */
     private static final long DRIVER_SILENCE_NS = TimeUnit.SECONDS.toNanos(2);
     /** By the clock of the test. */

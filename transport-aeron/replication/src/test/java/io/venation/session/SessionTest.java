@@ -106,15 +106,9 @@ class SessionTest {
         }
     }
 
-    private static Protocol protocol(final int lowest, final int highest) {
+    private static Protocol protocol(final int version) {
         return new Protocol(
-                PositionRequestEncoder.SCHEMA_ID,
-                lowest,
-                highest,
-                Protocol.Frames.TO_SERVER,
-                "client",
-                "server",
-                "serve");
+                PositionRequestEncoder.SCHEMA_ID, version, Protocol.Frames.TO_SERVER, "client", "server", "serve");
     }
 
     private void serve(final ReceiveLimits limits, final SessionEndpoint endpoint, final int sessionLimit)
@@ -128,7 +122,7 @@ class SessionTest {
         nodes = keys == null ? null : new NodeConnections(driver, keys, nanos::get);
         context = context(nodes);
         server = new SessionServer(
-                context, protocol(2, 4), endpoint, new SessionServer.Options(sessionLimit, null, 0), session -> {
+                context, protocol(2), endpoint, new SessionServer.Options(sessionLimit, null, 0), session -> {
                     final Recorder handler = new Recorder();
                     handler.session = session;
                     served.add(handler);
@@ -156,9 +150,9 @@ class SessionTest {
         return keys.key().id();
     }
 
-    private Recorder open(final SessionEndpoint endpoint, final int lowest, final int highest) {
+    private Recorder open(final SessionEndpoint endpoint, final int version) {
         final Recorder client = new Recorder();
-        client.session = new ClientSession(context, protocol(lowest, highest), endpoint, Suite.DEFAULT, client);
+        client.session = new ClientSession(context, protocol(version), endpoint, Suite.DEFAULT, client);
         return client;
     }
 
@@ -173,34 +167,17 @@ class SessionTest {
 
     @Test
     @SmallProfile
-    void shouldUseTheHighestCommonVersion() throws Exception {
+    void shouldRefuseAnotherVersionAndNameTheRemedyAtBothEnds() throws Exception {
         serve(ReceiveLimits.ofProperties(), SessionEndpoint.ipc(), 9);
-        for (final int[] versions : new int[][] {{1, 2, 2}, {3, 3, 3}, {1, 9, 4}, {4, 5, 4}}) {
-            final Recorder client = open(SessionEndpoint.ipc(), versions[0], versions[1]);
-            Turns.until(client.session::isOpen, agent(client), serverAgent);
-            assertEquals(versions[2], client.session.version());
-            assertEquals(versions[2], served.getLast().session.version());
-            client.session.finish();
-            client.session.close();
-            Turns.until(() -> served.getLast().hasEnded, serverAgent);
-        }
-    }
-
-    @Test
-    @SmallProfile
-    void shouldNameBothVersionsAtBothEndsIfThereIsNoCommonOne() throws Exception {
-        serve(ReceiveLimits.ofProperties(), SessionEndpoint.ipc(), 9);
-        for (final int[] versions : new int[][] {{1, 1}, {5, 7}}) {
-            final Recorder client = open(SessionEndpoint.ipc(), versions[0], versions[1]);
+        for (final int version : new int[] {1, 3}) {
+            final Recorder client = open(SessionEndpoint.ipc(), version);
             Turns.until(() -> client.hasEnded, agent(client), serverAgent);
             for (final Recorder end : List.of(client, served.getLast())) {
                 assertEquals(FailureCode.NO_COMMON_VERSION, end.failure.code());
-                assertTrue(
-                        end.failure
-                                .getMessage()
-                                .contains("the client supports versions " + versions[0] + " to " + versions[1]),
+                assertEquals(
+                        "the client has version " + version + " of the protocol, the server version 2."
+                                + " Stop Venation at all sites, upgrade it to one release, and start it again",
                         end.failure.getMessage());
-                assertTrue(end.failure.getMessage().contains("the server versions 2 to 4"), end.failure.getMessage());
             }
             client.session.close();
         }
@@ -210,9 +187,9 @@ class SessionTest {
     @SmallProfile
     void shouldRefuseSessionsAboveTheLimit() throws Exception {
         serve(ReceiveLimits.ofProperties(), SessionEndpoint.ipc(), 1);
-        final Recorder first = open(SessionEndpoint.ipc(), 2, 2);
+        final Recorder first = open(SessionEndpoint.ipc(), 2);
         Turns.until(first.session::isOpen, agent(first), serverAgent);
-        final Recorder second = open(SessionEndpoint.ipc(), 2, 2);
+        final Recorder second = open(SessionEndpoint.ipc(), 2);
         Turns.until(() -> second.hasEnded, agent(second), serverAgent);
         assertEquals(FailureCode.BUSY, second.failure.code());
         assertTrue(second.failure.getMessage().contains("1 sessions already"), second.failure.getMessage());
@@ -221,7 +198,7 @@ class SessionTest {
         first.session.close();
         Turns.until(() -> served.getFirst().hasEnded, serverAgent);
         assertEquals(FailureCode.INTERRUPTED, served.getFirst().failure.code());
-        final Recorder third = open(SessionEndpoint.ipc(), 2, 2);
+        final Recorder third = open(SessionEndpoint.ipc(), 2);
         Turns.until(third.session::isOpen, agent(third), serverAgent);
         third.session.close();
     }
@@ -237,7 +214,7 @@ class SessionTest {
     void shouldFailIfThePeerClosesTheSessionBeforeItsEnd() throws Exception {
         serve(ReceiveLimits.ofProperties(), SessionEndpoint.ipc(), 9);
         for (final boolean isClosedByServer : new boolean[] {false, true}) {
-            final Recorder client = open(SessionEndpoint.ipc(), 2, 2);
+            final Recorder client = open(SessionEndpoint.ipc(), 2);
             Turns.until(client.session::isOpen, agent(client), serverAgent);
             final Recorder server = served.getLast();
             send((isClosedByServer ? server : client).session, new CloseEncoder());
@@ -255,7 +232,7 @@ class SessionTest {
     @Test
     void shouldEndWithoutAFailureIfTheHandlerCanBeClosed() throws Exception {
         serve(ReceiveLimits.ofProperties(), SessionEndpoint.ipc(), 9);
-        final Recorder client = open(SessionEndpoint.ipc(), 2, 2);
+        final Recorder client = open(SessionEndpoint.ipc(), 2);
         Turns.until(client.session::isOpen, agent(client), serverAgent);
         served.getLast().canBeClosed = true;
         send(client.session, new CloseEncoder());
@@ -270,7 +247,7 @@ class SessionTest {
         serve(ReceiveLimits.ofProperties(), SessionEndpoint.ipc(), 9);
         for (final Throwable error : List.of(
                 new UncheckedIOException(new IOException("disk failure")), new StackOverflowError("too deep"))) {
-            final Recorder client = open(SessionEndpoint.ipc(), 2, 2);
+            final Recorder client = open(SessionEndpoint.ipc(), 2);
             Turns.until(client.session::isOpen, agent(client), serverAgent);
             served.getLast().error = error;
             send(client.session, new PositionRequestEncoder());
@@ -286,7 +263,7 @@ class SessionTest {
         final int port = FreePort.find();
         final int receivePort = FreePort.find();
         serve(ReceiveLimits.ofProperties(), SessionEndpoint.at("127.0.0.1", port), 9);
-        final Recorder client = open(SessionEndpoint.to("127.0.0.1", port, 0, Long.MAX_VALUE, receivePort), 2, 2);
+        final Recorder client = open(SessionEndpoint.to("127.0.0.1", port, 0, Long.MAX_VALUE, receivePort), 2);
         Turns.until(client.session::isOpen, agent(client), serverAgent);
         assertThrows(BindException.class, () -> new DatagramSocket(receivePort, InetAddress.getLoopbackAddress()));
         client.session.close();
@@ -299,11 +276,11 @@ class SessionTest {
         final SessionServer.Options options = new SessionServer.Options(1, null, 0);
         final String message = assertThrows(
                         IllegalArgumentException.class,
-                        () -> new SessionServer(context, protocol(2, 4), everywhere, options, session -> null))
+                        () -> new SessionServer(context, protocol(2), everywhere, options, session -> null))
                 .getMessage();
         assertTrue(message.contains("has no keys"), message);
         final SessionEndpoint elsewhere = SessionEndpoint.to("192.0.2.1", 40_912, 0);
-        assertThrows(IllegalArgumentException.class, () -> open(elsewhere, 2, 2));
+        assertThrows(IllegalArgumentException.class, () -> open(elsewhere, 2));
     }
 
     /** The control stream fits into the reserved memory, but the frame stream does not fit. */
@@ -311,8 +288,8 @@ class SessionTest {
     void shouldTellTheClientThatThereIsNoMemoryForItsFrames() throws Exception {
         final int port = FreePort.find();
         serve(new ReceiveLimits(16 * MIB, 12L * MIB), SessionEndpoint.at("127.0.0.1", port), 9);
-        final Recorder client = open(SessionEndpoint.to("127.0.0.1", port, 0), 2, 2);
-        Turns.until(() -> !served.isEmpty() && served.getFirst().session.version() == 2, agent(client), serverAgent);
+        final Recorder client = open(SessionEndpoint.to("127.0.0.1", port, 0), 2);
+        Turns.until(() -> !served.isEmpty() && served.getFirst().session.hasHandshake, agent(client), serverAgent);
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(6));
         Turns.until(() -> client.hasEnded, agent(client), serverAgent);
         assertEquals(FailureCode.BUSY, client.failure.code());
@@ -324,18 +301,18 @@ class SessionTest {
     @Test
     void shouldCloseTheConnectionWithItsLastSession() throws Exception {
         final SessionEndpoint endpoint = serveWithKeys();
-        final Recorder first = open(endpoint, 2, 2);
-        final Recorder second = open(endpoint, 2, 2);
+        final Recorder first = open(endpoint, 2);
+        final Recorder second = open(endpoint, 2);
         Turns.until(() -> first.session.isOpen() && second.session.isOpen(), agent(first), agent(second), serverAgent);
         final NodeConnection connection = first.session.connection;
         first.session.close();
-        final Recorder third = open(endpoint, 2, 2);
+        final Recorder third = open(endpoint, 2);
         assertSame(connection, second.session.connection);
         assertSame(connection, third.session.connection);
         second.session.close();
         third.session.close();
         Turns.until(() -> connection.hasEnded() && served.stream().allMatch(session -> session.hasEnded), serverAgent);
-        final Recorder fourth = open(endpoint, 2, 2);
+        final Recorder fourth = open(endpoint, 2);
         assertNotSame(connection, fourth.session.connection);
         Turns.until(fourth.session::isOpen, agent(fourth), serverAgent);
         fourth.session.close();
@@ -346,7 +323,7 @@ class SessionTest {
     void shouldNameTheRemedyIfOnlyTheServerRequiresKeys() throws Exception {
         final SessionEndpoint endpoint = serveWithKeys();
         context = context(null);
-        final Recorder client = open(endpoint, 2, 2);
+        final Recorder client = open(endpoint, 2);
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(5));
         Turns.until(() -> client.hasEnded, agent(client), serverAgent);
         assertTrue(client.failure.getMessage().contains("it may require keys (--keys)"), client.failure.getMessage());
@@ -357,7 +334,7 @@ class SessionTest {
     @Test
     void shouldRefuseARequestWithoutPermission() throws Exception {
         final SessionEndpoint endpoint = serveWithKeys(Permission.parse("store-read"));
-        final Recorder client = open(endpoint, 2, 2);
+        final Recorder client = open(endpoint, 2);
         Turns.until(client.session::isOpen, agent(client), serverAgent);
         final Recorder server = served.getFirst();
         server.error = assertThrows(
@@ -376,17 +353,17 @@ class SessionTest {
     @Test
     void shouldSendACopyOfTheRequestOverTls() throws Exception {
         final SessionEndpoint endpoint = serveWithKeys();
-        final Recorder first = open(endpoint, 2, 2);
+        final Recorder first = open(endpoint, 2);
         Turns.until(first.session::isOpen, agent(first), serverAgent);
         final EarlyRequests copies = served.getFirst().session.connection.earlyRequests();
-        final Recorder second = open(endpoint, 2, 3);
+        final Recorder second = open(endpoint, 2);
         Turns.until(() -> second.session.writer != null, agent(second));
         final AtomicReference<OpenRequestDecoder> copy = new AtomicReference<>();
         Turns.until(
                 () -> copy.updateAndGet(known -> known == null ? copies.take(second.session.writer.sessionId()) : known)
                         != null,
                 agent(second));
-        assertEquals(3, copy.get().highestVersion());
+        assertEquals(2, copy.get().highestVersion());
         Turns.until(second.session::isOpen, agent(second), serverAgent); // the server no longer has the copy
         first.session.close();
         second.session.close();
@@ -394,7 +371,7 @@ class SessionTest {
 
     @Test
     void shouldOpenTheRepliesForACopyAndRefuseAnotherRequest() throws Exception {
-        final Recorder client = open(serveWithKeys(), 2, 2);
+        final Recorder client = open(serveWithKeys(), 2);
         client.session.doWork(); // opens its streams, but sends no request
         Turns.until(client.session.connection::isReady, serverAgent);
         client.session.connection.trySend(EarlyRequests.encode(
@@ -406,7 +383,7 @@ class SessionTest {
                         .suite(Session.code(Suite.DEFAULT))));
         Turns.until(() -> !served.isEmpty() && served.getFirst().session.writer != null, serverAgent);
         final Recorder server = served.getFirst();
-        assertFalse(server.hasEnded || server.session.hasHandshake());
+        assertFalse(server.hasEnded || server.session.hasHandshake);
         Turns.until(() -> server.hasEnded, agent(client), serverAgent);
         assertEquals("the request differs from its copy on the TLS connection", server.failure.getMessage());
         client.session.close();

@@ -9,6 +9,7 @@ import io.venation.store.MappedFrameStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Interrupts transfers whose sender waits for the receiver, and tests how long a receiver waits for a silent sender. */
 @SmallProfile
@@ -84,18 +84,23 @@ final class ContinuedTransferTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void shouldNotSendEqualFilesAgain(final boolean hasIndex) throws Exception {
+    @Test
+    void shouldNotSendEqualFilesAgain() throws Exception {
         try (TestLink link = new TestLink(TestLink.Channel.IPC, folder.resolve("target"), true)) {
-            assertNull(link.send(source).failure()); // leaves no index
+            Files.createDirectories(link.target);
+            for (int i = 0; i < FILE_COUNT; i++) { // the index knows none of these copies
+                Files.copy(
+                        source.resolve("file" + i),
+                        link.target.resolve("file" + i),
+                        StandardCopyOption.COPY_ATTRIBUTES);
+            }
             Files.createFile(source.resolve("fresh"));
             new TestTree(9).fill(source.resolve("last"), 4_000_000);
             try (SendAgent sender = new SendAgent(
                     link.context(),
                     link.sending,
                     new TransferSource.Files(source),
-                    hasIndex ? TestLink.live() : SendOptions.NONE,
+                    TestLink.live(),
                     TestLink.SUITE,
                     PATIENCE_NS,
                     interruptions::add)) {

@@ -208,14 +208,14 @@ final class EndsOfTransfersTest {
     @Test
     void shouldGiveReadOnlyFoldersTheirPermissionsBack() throws Exception {
         growSource(98);
-        Files.createDirectory(source.resolve("a-folder"));
+        Files.write(Files.createDirectory(source.resolve("a-folder")).resolve("file"), new byte[1]);
         final Path target = folder.resolve("target");
         final Path inner = Files.createDirectories(target.resolve("a-folder"));
         Files.setAttribute(inner, "unix:mode", 0500);
         Files.setAttribute(target, "unix:mode", 0555);
         try (TestLink link = new TestLink(TestLink.Channel.IPC, target)) {
             try (SendAgent sender = link.sender(source)) {
-                Turns.until(() -> sender.sentBytes() > 0, sender, link.receiver);
+                Turns.until(() -> inner.toFile().list().length > 0, sender, link.receiver);
                 assertEquals(0700, (int) Files.getAttribute(inner, "unix:mode") & 07777);
                 assertEquals(0755, (int) Files.getAttribute(target, "unix:mode") & 07777);
             }

@@ -1,7 +1,6 @@
 package io.venation.transfer;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +12,6 @@ import io.venation.codec.transfer.HardLinkEncoder;
 import io.venation.codec.transfer.KeepEncoder;
 import io.venation.codec.transfer.OfferEncoder;
 import io.venation.frame.LatticeFrame;
-import io.venation.session.Protocol;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionServer;
 import java.io.IOException;
@@ -27,12 +25,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sends invalid messages of the features of version 4, and requests features from receivers that cannot grant them. */
+/** Sends invalid messages of the features, and requests features from receivers that cannot grant them. */
 @SmallProfile
 final class FeatureRefusalTest {
-    private static final int ALL = TransferProtocol.UPDATE
-            | TransferFeature.bits(
-                    Set.of(TransferFeature.INCREMENTAL, TransferFeature.DELETE, TransferFeature.HARD_LINKS));
+    private static final int ALL = TransferFeature.bits(
+            Set.of(TransferFeature.INCREMENTAL, TransferFeature.DELETE, TransferFeature.HARD_LINKS));
     private static final byte[] NAME = Forger.bytes("name");
     private static final byte[] OUTSIDE = Forger.bytes("../outside");
     private static TestLink link;
@@ -146,60 +143,25 @@ final class FeatureRefusalTest {
     }
 
     private static String failure(
-            final int version,
-            final HeapBudget heap,
-            final Path source,
-            final Path target,
-            final SendOptions sendOptions)
+            final HeapBudget heap, final Path source, final Path target, final SendOptions sendOptions)
             throws Exception {
-        return failure(version, heap, source, target, sendOptions, DeleteOptions.DEFAULT);
-    }
-
-    private static String failure(
-            final int version,
-            final HeapBudget heap,
-            final Path source,
-            final Path target,
-            final SendOptions sendOptions,
-            final DeleteOptions deleteOptions)
-            throws Exception {
-        final Protocol protocol = new Protocol(
-                TransferProtocol.PROTOCOL.schemaId(),
-                1,
-                version,
-                Protocol.Frames.TO_SERVER,
-                "sender",
-                "receiver",
-                "venation receive");
         final ReceiveOptions options =
                 new ReceiveOptions(new ReceiveOptions.Folder(target, null), _ -> true, "all", null, _ -> {});
         final SessionContext context = link.context();
         link.receiver.close();
         try (SessionServer server = new SessionServer(
                         context,
-                        protocol,
+                        TransferProtocol.PROTOCOL,
                         link.receiving,
                         new SessionServer.Options(64, null, 0),
                         session -> new InboundTransfer(
                                 session, context, options, link.policy, heap, null, new StoreSpace(null)));
                 SendAgent sender = link.sender(source, sendOptions)) {
-            sender.deleteOptions(deleteOptions);
             Turns.until(() -> sender.summary() != null, sender, Turns.of(server::doWork));
             return sender.summary().failure();
         } finally {
             link.openReceiver();
         }
-    }
-
-    @Test
-    void shouldNameTheFeatureThatAnOlderReceiverLacks(@TempDir final Path source) throws Exception {
-        Files.writeString(source.resolve("file"), "text");
-        final Path target = folder.resolve("older");
-        final String failure = failure(3, new HeapBudget(0), source, target, TestLink.live(TransferFeature.DRY_RUN));
-        assertTrue(failure.contains("too old for --dry-run"), failure);
-        assertFalse(Files.exists(target));
-        assertNull(failure(3, new HeapBudget(0), source, target, TestLink.live()));
-        TreeComparison.assertSame(source, target, "version 3");
     }
 
     @Test
@@ -209,23 +171,9 @@ final class FeatureRefusalTest {
             Files.createFile(source.resolve("file" + i));
         }
         final HeapBudget heap = new HeapBudget(200);
-        final String failure = failure(4, heap, source, target, TestLink.live(TransferFeature.DELETE));
+        final String failure = failure(heap, source, target, TestLink.live(TransferFeature.DELETE));
         assertTrue(failure.contains("too little memory"), failure);
-        assertNull(failure(4, heap, source, target, TestLink.live()));
+        assertNull(failure(heap, source, target, TestLink.live()));
         assertTrue(heap.tryTake(150), "both transfers have returned their memory");
-    }
-
-    @Test
-    void shouldNotLetAnOlderReceiverIgnoreTheLimit(@TempDir final Path source, @TempDir final Path target)
-            throws Exception {
-        final Path surplus = Files.createFile(target.resolve("surplus"));
-        final SendOptions options = TestLink.live(TransferFeature.DELETE);
-        final HeapBudget heap = new HeapBudget(1 << 20);
-        final String failure =
-                failure(4, heap, source, target, options, new DeleteOptions(DeleteOptions.Guard.SOURCE, 0, false));
-        assertTrue(failure.contains("too old for --max-delete"), failure);
-        assertTrue(Files.exists(surplus));
-        assertNull(failure(4, heap, source, target, options));
-        assertFalse(Files.exists(surplus));
     }
 }

@@ -90,15 +90,14 @@ final class Forger implements AutoCloseable, ControlReader.Consumer {
 
     /** Requests a transfer with the bits of features. */
     Forger hello(final int features) throws Exception {
-        return open(open -> open.highestVersion(TransferProtocol.FEATURES_VERSION))
-                .request(features);
+        return open(_ -> {}).request(features);
     }
 
     Forger open(final Consumer<OpenRequestEncoder> change) throws Exception {
         final OpenRequestEncoder request = control.begin(new OpenRequestEncoder())
                 .protocol(TransferProtocol.PROTOCOL.schemaId())
-                .lowestVersion(1)
-                .highestVersion(1)
+                .lowestVersion(TransferProtocol.PROTOCOL.version())
+                .highestVersion(TransferProtocol.PROTOCOL.version())
                 .sessionId(controlPublication.sessionId())
                 .replyStreamId(replyStreamId)
                 .replyPort(0)
@@ -131,7 +130,7 @@ final class Forger implements AutoCloseable, ControlReader.Consumer {
     }
 
     Forger directory(final byte[] path) throws Exception {
-        control.begin(new DirectoryBeginEncoder()).putPath(path, 0, path.length);
+        control.begin(new DirectoryBeginEncoder()).mode(0755).putPath(path, 0, path.length);
         return end();
     }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.venation.SmallProfile;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.HashSet;
@@ -181,7 +182,8 @@ final class InboxTest {
         Files.createSymbolicLink(inbox.resolve("site"), outside);
         final Path site = site("site", "x");
         assertRefused(link.send(site), "site is there already");
-        assertRefused(link.send(site, "site", true), "is not a directory");
+        assertNull(link.send(site, "site", true).failure());
+        assertTrue(Files.isDirectory(inbox.resolve("site"), LinkOption.NOFOLLOW_LINKS));
         try (var left = Files.list(outside)) {
             assertEquals(0, left.count());
         }

@@ -153,14 +153,14 @@ final class ManifestRefusalTest {
     void shouldNotGoThroughALinkThatIsThere(final String path) throws Exception {
         Files.createSymbolicLink(target.resolve("door"), outside);
         try (Forger forger = new Forger(link)) {
-            forger.hello().directory(path);
-            assertRefused(forger, "symbolic link", "is not a directory");
-        }
-        try (Forger forger = new Forger(link)) {
             forger.hello().directoryEnd(path, message -> {}).transferEnd(message -> {});
             assertRefused(forger, "symbolic link", "is not a directory");
         }
         if (path.contains("/")) {
+            try (Forger forger = new Forger(link)) {
+                forger.hello().directory(path);
+                assertRefused(forger, "symbolic link", "is not a directory");
+            }
             try (Forger forger = new Forger(link)) {
                 forger.hello().fileBegin(Forger.bytes(path), 5);
                 assertRefused(forger, "symbolic link");
@@ -176,10 +176,13 @@ final class ManifestRefusalTest {
     void shouldReplaceALinkAndNotWriteThroughIt() throws Exception {
         Files.createSymbolicLink(target.resolve("file"), outside.resolve("victim"));
         Files.createSymbolicLink(target.resolve("link"), outside.resolve("victim"));
+        Files.createSymbolicLink(target.resolve("door"), outside);
         try (Forger forger = new Forger(link)) {
             forger.hello().file("file", (byte) 'z', 20_000).symbolicLink("link", "elsewhere");
+            forger.directory("door").file("door/victim", (byte) 'z', 5);
             assertEquals("complete", forger.transferEnd(message -> {}).answer());
         }
+        assertTrue(Files.isDirectory(target.resolve("door"), LinkOption.NOFOLLOW_LINKS));
         assertTrue(Files.isRegularFile(target.resolve("file"), LinkOption.NOFOLLOW_LINKS));
         assertEquals(20_000, Files.size(target.resolve("file")));
         assertEquals(Path.of("elsewhere"), Files.readSymbolicLink(target.resolve("link")));
@@ -192,7 +195,11 @@ final class ManifestRefusalTest {
             assertRefused(forger, "its folder");
         }
         try (Forger forger = new Forger(link)) {
-            forger.hello().directory("door").symbolicLink("door", outside.toString());
+            forger.hello()
+                    .directory("door")
+                    .file("door/victim", (byte) 'x', 5)
+                    .symbolicLink("door", outside.toString())
+                    .transferEnd(message -> {});
             assertRefused(forger, "is a directory");
         }
         // the same name as a directory and as a link: the link must not redirect later writes
@@ -395,8 +402,12 @@ final class ManifestRefusalTest {
     @Test
     void shouldNameAnotherVersionOrSuite() throws Exception {
         try (Forger forger = new Forger(link)) {
-            forger.hello(hello -> hello.lowestVersion(6).highestVersion(7));
-            assertRefused(forger, "the sender supports versions 6 to 7 of protocol 17, the receiver versions 1 to 5");
+            forger.hello(hello -> hello.lowestVersion(1).highestVersion(5));
+            assertRefused(forger, "the sender has version 5 of the protocol, the receiver version 6. Stop Venation");
+        }
+        try (Forger forger = new Forger(link)) {
+            forger.hello(hello -> hello.protocol(18));
+            assertRefused(forger, "protocol 18 of the request is unknown");
         }
         try (Forger forger = new Forger(link)) {
             forger.hello(hello -> hello.suite((short) 0x10));
@@ -445,32 +456,19 @@ final class ManifestRefusalTest {
 
     @Test
     void shouldRefuseKindsThatConflict() throws Exception {
-        Files.createDirectory(target.resolve("directory"));
+        Files.createDirectories(target.resolve("directory/contents"));
         Files.writeString(target.resolve("file"), "here");
-        assertEquals(
-                0,
-                new ProcessBuilder("mkfifo", target.resolve("fifo").toString())
-                        .start()
-                        .waitFor());
         try (Forger forger = new Forger(link)) {
             forger.hello().fileBegin(Forger.bytes("directory"), 1);
-            assertRefused(forger, "directory is a directory, but the source has none there");
-        }
-        try (Forger forger = new Forger(link)) {
-            forger.hello().directory("file");
-            assertRefused(forger, "file is not a directory, but the source has one there");
+            assertRefused(forger, "directory is a directory with contents, but the source has none there");
         }
         try (Forger forger = new Forger(link)) {
             forger.hello().fileBegin(Forger.bytes("file/below"), 1);
             assertRefused(forger, "file is not a directory");
         }
         try (Forger forger = new Forger(link)) {
-            forger.hello().fileBegin(Forger.bytes("fifo"), 1);
-            assertRefused(forger, "fifo is a FIFO, socket or device");
-        }
-        try (Forger forger = new Forger(link)) {
             forger.hello().symbolicLink("directory", "x");
-            assertRefused(forger, "directory is a directory, but the source has none there");
+            assertRefused(forger, "directory is a directory with contents, but the source has none there");
         }
         assertEquals("here", Files.readString(target.resolve("file")));
     }

@@ -2,12 +2,11 @@ package io.venation.transfer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.SmallProfile;
-import io.venation.aeron.EmbeddedDriver;
-import io.venation.aeron.LineOptions;
-import io.venation.file.FileTreeImporter;
+import io.venation.file.FileTreeException;
 import io.venation.file.TargetFileTree;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
@@ -15,26 +14,21 @@ import io.venation.object.ByteName;
 import io.venation.object.DirectoryEntry;
 import io.venation.object.DirectoryWriter;
 import io.venation.object.ObjectWriter;
-import io.venation.session.Protocol;
-import io.venation.session.SessionContext;
-import io.venation.session.SessionEndpoint;
-import io.venation.session.SessionServer;
 import io.venation.store.MemoryFrameStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the target while a copy is in progress, and transfers between different versions. */
+/** Checks the target while a copy is in progress. */
 @SmallProfile
 class TargetModesTest {
     @TempDir
@@ -93,70 +87,26 @@ class TargetModesTest {
         assertTrue(forced.containsAll(List.of(work.toString(), work.resolve("a").toString())), forced::toString);
     }
 
-    /** Sends to a receiver that supports only version 2 of the protocol. */
-    private static TransferSummary sendToOlder(
-            final TransferSource source, final ReceiveOptions.Target target, final List<String> warnings)
-            throws Exception {
-        final Protocol older = new Protocol(
-                TransferProtocol.PROTOCOL.schemaId(),
-                1,
-                2,
-                Protocol.Frames.TO_SERVER,
-                "sender",
-                "receiver",
-                "venation receive");
-        final ReceiveOptions options = new ReceiveOptions(target, _ -> true, "all", null, _ -> {});
-        try (EmbeddedDriver driver =
-                EmbeddedDriver.launch(LineOptions.ofProperties(), EmbeddedDriver.LINE_SILENCE_NS)) {
-            final SessionContext context =
-                    new SessionContext(driver.aeron(), Kernels.select(), () -> 0, new SecureRandom(), null, false);
-            try (SessionServer server = new SessionServer(
-                            context,
-                            older,
-                            SessionEndpoint.ipc(),
-                            new SessionServer.Options(1, null, 0),
-                            session -> new InboundTransfer(
-                                    session,
-                                    context,
-                                    options,
-                                    ReceivePolicy.DEFAULT,
-                                    new HeapBudget(0),
-                                    null,
-                                    new StoreSpace(null)));
-                    SendAgent sender = new SendAgent(context, SessionEndpoint.ipc(), source, TestLink.SUITE)) {
-                sender.onWarning(warnings::add);
-                Turns.until(() -> sender.summary() != null, sender, Turns.of(server::doWork));
-                return sender.summary();
-            }
+    /** A restore opens its target with these options. */
+    @Test
+    void shouldRefuseEntriesOfAnotherKindWithoutOptions() throws Exception {
+        Files.createDirectory(work.resolve("directory"));
+        Files.writeString(work.resolve("file"), "here");
+        assertEquals(
+                0,
+                new ProcessBuilder("mkfifo", work.resolve("fifo").toString())
+                        .start()
+                        .waitFor());
+        try (TargetFileTree target = new TargetFileTree(work, new byte[0], false, null)) {
+            assertRefused("directory is a directory, but", () -> target.beginFile(Forger.bytes("directory"), 1));
+            assertRefused("file is not a directory, but", () -> target.makeDirectory(Forger.bytes("file"), 0755));
+            assertRefused("fifo is a FIFO, socket or device", () -> target.beginFile(Forger.bytes("fifo"), 1));
         }
+        assertEquals("here", Files.readString(work.resolve("file")));
     }
 
-    @Test
-    void shouldWarnOrRefuseIfTheReceiverIsOlder() throws Exception {
-        final Path source = directory(work.resolve("source"), 0755);
-        directory(source.resolve("spool"), 01777);
-        final TransferSource files = new TransferSource.Files(source);
-        final List<String> warnings = new ArrayList<>();
-        assertNull(sendToOlder(files, new ReceiveOptions.Folder(work.resolve("copy"), null), warnings)
-                .failure());
-        assertEquals("755", mode(work.resolve("copy/spool")));
-
-        try (MemoryFrameStore store = new MemoryFrameStore(Kernels.select(), DigestAlgorithm.BLAKE3)) {
-            final ReceiveOptions.Target target = new ReceiveOptions.Store(store, TestLink.SUITE);
-            final FileTreeImporter importer = new FileTreeImporter(store, _ -> {});
-            assertEquals(
-                    importer.put(work.resolve("copy")).root(),
-                    sendToOlder(files, target, warnings).root());
-
-            final String failure = sendToOlder(
-                            new TransferSource.StoredObject(
-                                    store, importer.put(source).root()),
-                            target,
-                            warnings)
-                    .failure();
-            assertTrue(failure.contains("Upgrade Venation there"), failure);
-        }
-        assertEquals(2, warnings.size(), warnings::toString);
-        warnings.forEach(line -> assertTrue(line.contains("spool: sticky dropped (mode 1777 becomes 755)"), line));
+    private static void assertRefused(final String reason, final Executable change) {
+        final String message = assertThrows(FileTreeException.class, change).getMessage();
+        assertTrue(message.contains(reason), message);
     }
 }

@@ -153,7 +153,7 @@ public final class EncryptedSender implements AutoCloseable {
                     stream,
                     () -> stream.last.position() >= 0
                             && plane.client.test(() -> publication.isConnected() && publication.positionLimit() > 0),
-                    " answers over TCP, but takes no stream. Check its log. If it is an older release, or an end has "
+                    " answers over TCP, but takes no stream. Check its log. If an end has "
                             + PeerConnection.TCP_PROPERTY + "=never, allow UDP at this port");
             stream.publication = publication;
             return opened;

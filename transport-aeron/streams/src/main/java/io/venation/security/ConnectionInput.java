@@ -85,8 +85,13 @@ final class ConnectionInput {
         if (header.templateId() == EndDecoder.TEMPLATE_ID) {
             throw new RefusedException(reason(end));
         }
+        if (header.version() != KeyNumbersDecoder.SCHEMA_VERSION) {
+            throw new RefusedException("has another version of the protocol: one end has " + header.version()
+                    + ", the other " + KeyNumbersDecoder.SCHEMA_VERSION
+                    + ". Stop Venation at all sites or nodes, upgrade it to one release, and start it again");
+        }
         if (header.templateId() != KeyNumbersDecoder.TEMPLATE_ID
-                || header.blockLength() < KeyNumbersDecoder.featuresEncodingOffset()) {
+                || header.blockLength() < KeyNumbersDecoder.BLOCK_LENGTH) {
             throw invalid();
         }
         final KeyNumbersDecoder decoder = new KeyNumbersDecoder()
@@ -94,12 +99,10 @@ final class ConnectionInput {
         if (decoder.sender() == decoder.receiver()) {
             throw invalid();
         }
-        final boolean hasFeatures = header.version() >= KeyNumbersDecoder.featuresSinceVersion()
-                && header.blockLength() >= KeyNumbersDecoder.BLOCK_LENGTH;
         return new Greeting(
                 decoder.clientId(),
                 new KeyNumbers((int) decoder.sender(), (int) decoder.receiver()),
-                hasFeatures ? (int) decoder.features() : 0);
+                (int) decoder.features());
     }
 
     /**
@@ -144,7 +147,7 @@ final class ConnectionInput {
             case DatagramsDecoder.TEMPLATE_ID -> tunnel.onDatagrams(buffer, start, end - start);
             case AccessRequestDecoder.TEMPLATE_ID -> tunnel.onAccessRequest();
             case AccessReplyDecoder.TEMPLATE_ID -> tunnel.onAccessReply(buffer, end);
-            default -> {} // a heartbeat, or a message of a later version
+            default -> {} // a heartbeat
         }
     }
 

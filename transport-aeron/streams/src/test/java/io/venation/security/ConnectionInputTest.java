@@ -95,6 +95,15 @@ class ConnectionInputTest {
     }
 
     @Test
+    void shouldRefuseAnotherVersionAndNameTheRemedy() {
+        final byte[] greeting = keyNumbers(1, 2);
+        greeting[Short.BYTES + MessageHeaderEncoder.versionEncodingOffset()] = 1;
+        final String message = assertThrows(ConnectionInput.RefusedException.class, input(greeting)::readGreeting)
+                .getMessage();
+        assertTrue(message.contains("one end has 1, the other 2. Stop Venation at all sites"), message);
+    }
+
+    @Test
     void shouldRefuseOneKeyForTwoEndpoints() {
         assertThrows(IOException.class, () -> input(keyNumbers(7, 7)).readGreeting());
     }

@@ -26,17 +26,14 @@ public final class CopiedModes {
     private static final int NOT_OWNER_WRITE = 0022;
     private static final String NO_PRIVILEGE = "a copy never grants the rights of its owner or group";
 
-    private final boolean hasDirectoryBits;
     private final Consumer<String> onWarning;
 
     /**
      * Creates the rules for one target.
      *
-     * @param hasDirectoryBits whether the target's format has sticky and setgid.
-     * @param onWarning        receives one line for each entry that loses a bit.
+     * @param onWarning receives one line for each entry that loses a bit.
      */
-    public CopiedModes(final boolean hasDirectoryBits, final Consumer<String> onWarning) {
-        this.hasDirectoryBits = hasDirectoryBits;
+    public CopiedModes(final Consumer<String> onWarning) {
         this.onWarning = onWarning;
     }
 
@@ -77,10 +74,7 @@ public final class CopiedModes {
 
     /** Returns the mode for the copy of a directory. */
     public int ofDirectory(final Path path, final int mode) {
-        final int kept = report(path, mode, mode & DIRECTORY_BITS, NO_PRIVILEGE);
-        return hasDirectoryBits
-                ? kept
-                : report(path, kept, plain(kept), "the receiver has an older version. Upgrade Venation there");
+        return report(path, mode, mode & DIRECTORY_BITS, NO_PRIVILEGE);
     }
 
     /** Returns the mask for the entries of a target that keeps its mode. It excludes the users who cannot enter the source. */

@@ -22,7 +22,6 @@ public final class FrameInput implements AutoCloseable {
     private static final int CAPACITY = FrameBatch.LIMIT * STRIDE;
 
     private final FrameStream stream;
-    private final boolean isWhole;
     private final UnsafeBuffer buffer = DirectMemory.allocate(CAPACITY);
     private final FrameStream.FrameBytes onBytes = this::onBytes;
 
@@ -40,15 +39,17 @@ public final class FrameInput implements AutoCloseable {
     private boolean isMalformed;
     private long byteCount;
 
-    public FrameInput(final FrameStream stream, final boolean isWhole) {
+    public FrameInput(final FrameStream stream) {
         this.stream = stream;
-        this.isWhole = isWhole;
-        beginFrame();
+    }
+
+    public FrameInput(final FrameStream stream, final boolean unused) {
+        this(stream);
     }
 
     private void beginFrame() {
-        prefix = isWhole ? FramePrefix.of(0, SealedFrameLayout.LENGTH) : 0;
-        prefixBytes = isWhole ? FramePrefix.LENGTH : 0;
+        prefix = 0;
+        prefixBytes = 0;
         frameBytes = 0;
     }
 

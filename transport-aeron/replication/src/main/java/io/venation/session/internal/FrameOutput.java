@@ -10,8 +10,7 @@ import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes the frame stream of a session, one batch at a time. Each frame is short and follows a {@link FramePrefix}. For an old peer,
- * each frame is whole and is one Aeron message.
+ * Writes the frame stream of a session, one batch at a time. Each frame is short and follows a {@link FramePrefix}.
  *
  * <p>The caller reads a batch into the slots of this object. Full frames are then already at their places in the stream, and {@link #add}
  * moves only the frames after a short or omitted one.
@@ -26,8 +25,6 @@ public final class FrameOutput implements AutoCloseable {
     private final FrameStream stream;
 
     private final StreamTotals totals;
-    private final boolean isWhole;
-    private final int prefixLength;
     private final int messageLength;
     private final UnsafeBuffer buffer = DirectMemory.allocate(CAPACITY);
 
@@ -39,15 +36,17 @@ public final class FrameOutput implements AutoCloseable {
     private long queueLimit = Long.MAX_VALUE;
     private boolean isFree;
 
-    public FrameOutput(final FrameStream stream, final boolean isWhole, final StreamTotals totals) {
+    public FrameOutput(final FrameStream stream, final boolean unused, final StreamTotals totals) {
+        this(stream, totals);
+    }
+
+    public FrameOutput(final FrameStream stream, final StreamTotals totals) {
         this.stream = stream;
-        this.isWhole = isWhole;
         this.totals = totals;
-        prefixLength = isWhole ? 0 : FramePrefix.LENGTH;
 
         // Full fragments leave in few system calls. If one has room for a whole frame, each frame is a message.
         final int fragmentLength = stream.fragmentLength();
-        messageLength = isWhole || fragmentLength > SealedFrameLayout.LENGTH
+        messageLength = fragmentLength > SealedFrameLayout.LENGTH
                 ? SealedFrameLayout.LENGTH
                 : MESSAGE_LIMIT - MESSAGE_LIMIT % fragmentLength;
     }
@@ -69,31 +68,28 @@ public final class FrameOutput implements AutoCloseable {
 
     /** Returns the address of a slot for a sealed frame. Write to the slots only while the output {@linkplain #isFree is free}. */
     public long slot(final int index) {
-        return buffer.addressOffset() + prefixLength + (long) index * stride();
+        return buffer.addressOffset() + FramePrefix.LENGTH + (long) index * stride();
     }
 
     /** Returns the bytes from one slot to the next. */
     public int stride() {
-        return prefixLength + SealedFrameLayout.LENGTH;
+        return FramePrefix.LENGTH + SealedFrameLayout.LENGTH;
     }
 
     /** Adds the frame in a slot to the batch, and can overwrite the earlier slots. Returns its bytes in the stream. */
     public int add(final int lane, final int slotIndex) {
         final long address = slot(slotIndex);
         // A damaged length can have any value. The sink rejects such a frame.
-        final int shortLength =
+        final int length =
                 Math.clamp(ShortFrames.length(address), SealedFrameLayout.FRAME_OFFSET, SealedFrameLayout.LENGTH);
-        final int length = isWhole ? SealedFrameLayout.LENGTH : shortLength;
-        if (!isWhole) {
-            buffer.putLong(endOffset, FramePrefix.of(lane, length), ByteOrder.LITTLE_ENDIAN);
-            endOffset += FramePrefix.LENGTH;
-        }
+        buffer.putLong(endOffset, FramePrefix.of(lane, length), ByteOrder.LITTLE_ENDIAN);
+        endOffset += FramePrefix.LENGTH;
         if (address != buffer.addressOffset() + endOffset) {
             OffHeap.copy(address, buffer.addressOffset() + endOffset, length);
         }
         endOffset += length;
         if (totals != null) {
-            totals.countSent(1, shortLength - SealedFrameLayout.FRAME_OFFSET);
+            totals.countSent(1, length - SealedFrameLayout.FRAME_OFFSET);
         }
         return length;
     }

@@ -13,7 +13,6 @@ import java.util.function.LongPredicate;
 public final class TargetSettings {
     public final BiConsumer<byte[], FileTreeException> onFailure;
     public boolean replacesKinds = true;
-    public boolean keepsEqualFiles = true;
     /** Null if nothing is deleted. */
     public BiPredicate<byte[], Boolean> protection;
 

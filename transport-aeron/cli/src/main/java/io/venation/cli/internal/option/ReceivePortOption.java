@@ -19,9 +19,8 @@ public final class ReceivePortOption {
     @Option(
             names = "--receive-port",
             paramLabel = "PORT",
-            description =
-                    "UDP port of this command, for a firewall that does not admit answers, or a server of release 0.1.0"
-                            + " (default: the system chooses a port).")
+            description = "UDP port of this command, for a firewall that does not admit answers"
+                    + " (default: the system chooses a port).")
     void set(final int value) {
         if (value < 1 || value > 65_535) {
             throw new ParameterException(spec.commandLine(), "--receive-port=" + value + ": must be 1..65535");

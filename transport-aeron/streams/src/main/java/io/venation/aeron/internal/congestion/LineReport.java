@@ -32,13 +32,10 @@ public final class LineReport {
     public static final int ROUND_TRIP_NS_OFFSET = OFFSET + 16;
     public static final int TERM_ID_OFFSET = OFFSET + 24;
     public static final int TERM_OFFSET_OFFSET = OFFSET + 28;
-    /** The report of an older receiver ends here. */
     public static final int FEATURES_OFFSET = OFFSET + 32;
     /** Bytes of a status message with a report. */
     public static final int END = FEATURES_OFFSET + Integer.BYTES;
 
-    /** Feature: the receiver knows the short form of {@code ParityLayout}. */
-    public static final int SHORT_PARITY = 1;
     /** Feature: the receiver removes zeros that follow the only frame of a datagram. Neither end counts them. */
     public static final int FILLER = 2;
 

@@ -197,7 +197,7 @@ final class ImageLine {
                 roundTripNs,
                 firstTermId + (int) (highestPosition >>> termBits),
                 (int) highestPosition & (1 << termBits) - 1,
-                LineReport.SHORT_PARITY | (endpoint.receivesBatches() ? LineReport.FILLER : 0));
+                endpoint.receivesBatches() ? LineReport.FILLER : 0);
         return statusBytes;
     }
 

@@ -63,12 +63,11 @@ public final class ParityEncoder {
     }
 
     /**
-     * Returns the parity of the group, which is valid until the next {@link #add}, and begins the next group.
-     *
-     * @param mayBeShort whether the receiver knows the short form. That form has no room for padding and reserved values.
+     * Returns the parity of the group, which is valid until the next {@link #add}, and begins the next group. It has the short form,
+     * unless the group has padding or reserved values, for which that form has no room.
      */
-    public ByteBuffer finish(final boolean mayBeShort) {
-        final boolean isShort = mayBeShort && !hasPadding && sum.reservedValue() == 0;
+    public ByteBuffer finish() {
+        final boolean isShort = !hasPadding && sum.reservedValue() == 0;
         final int omittedLength = isShort ? HEADER_LENGTH : 0;
         final int parityLength = ParityLayout.DATA_OFFSET + length - omittedLength;
         parity.version(HeaderFlyweight.CURRENT_VERSION)

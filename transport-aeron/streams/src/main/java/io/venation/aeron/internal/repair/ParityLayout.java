@@ -23,8 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *      |  XOR of the datagrams, as long as the longest                ...
  * </pre>
  *
- * <p>The short form is no longer than the datagrams, so it fits the MTU and their batch. It omits the XOR of their first 32 bytes, and
- * needs a receiver that reports it.
+ * <p>The short form is no longer than the datagrams, so it fits the MTU and their batch. It omits the XOR of their first 32 bytes.
  *
  * <pre>
  *   0  +---------------------------------------------------------------+

@@ -109,7 +109,7 @@ final class LineOutput {
 
     /** Adds the parity of the datagrams since the last one. It is dropped if the socket is full. */
     void addParity(final PacedFlow flow) {
-        final ByteBuffer parity = flow.parity().finish(flow.acceptsShortParity());
+        final ByteBuffer parity = flow.parity().finish();
         // The system refuses a whole batch if it would have to fragment a datagram, but not a single datagram.
         final boolean needsOwnCall = parity.remaining() > flow.mtu();
         if ((!needsOwnCall || batch.flush()) && addTrimmed(parity, flow) && needsOwnCall) {

@@ -79,7 +79,6 @@ final class PacedFlow extends UnicastFlowControl {
     /** When the first datagram of the parity's group has left. */
     private long groupNs;
 
-    private boolean acceptsShortParity;
     private boolean fillsDatagrams;
     /** Another publication can copy the MTU of one with a tag, so Aeron must keep the true value. */
     private boolean hasTag;
@@ -196,7 +195,7 @@ final class PacedFlow extends UnicastFlowControl {
         return path != null && path.usesTcp();
     }
 
-    void onReport(final DirectBuffer message, final int length) {
+    void onReport(final DirectBuffer message) {
         final long nowNs = clock.nanoTime();
         if (rate == null) {
             output = path == null ? endpoint.output() : new LineOutput(pathOutput);
@@ -210,7 +209,7 @@ final class PacedFlow extends UnicastFlowControl {
             beginRate(nowNs);
         }
         chooseFormat(
-                length >= LineReport.END ? message.getInt(LineReport.FEATURES_OFFSET, ByteOrder.LITTLE_ENDIAN) : 0,
+                message.getInt(LineReport.FEATURES_OFFSET, ByteOrder.LITTLE_ENDIAN),
                 rate.roundTripNs(),
                 rate.bandwidth());
         setParity(usesTcp() ? 0 : groupLength(nowNs));
@@ -239,8 +238,7 @@ final class PacedFlow extends UnicastFlowControl {
             return options.parity();
         }
         final int groupLength = strength.groupLength(newCount, repairCount);
-        // Long parity exceeds the MTU, which a user of release 0.1.0 has not asked for.
-        return strength.isUseful(sentBytes, rate.roundTripNs(), nowNs) && acceptsShortParity ? groupLength : 0;
+        return strength.isUseful(sentBytes, rate.roundTripNs(), nowNs) ? groupLength : 0;
     }
 
     void beginPacing(final long nowNs) {
@@ -269,7 +267,6 @@ final class PacedFlow extends UnicastFlowControl {
 
     /** Chooses among the features of the receiver. The bandwidth is in bytes per nanosecond. */
     void chooseFormat(final int features, final long roundTripNs, final double bandwidth) {
-        acceptsShortParity = (features & LineReport.SHORT_PARITY) != 0;
         fillsDatagrams = (features & LineReport.FILLER) != 0
                 && options.bytesPerSecond() == LineOptions.NO_LIMIT
                 && !usesTcp()
@@ -280,10 +277,6 @@ final class PacedFlow extends UnicastFlowControl {
     /** Returns whether zeros should extend nearly full datagrams to the MTU, so that they do not end a batch. */
     boolean fillsDatagrams() {
         return fillsDatagrams;
-    }
-
-    boolean acceptsShortParity() {
-        return acceptsShortParity;
     }
 
     LineFigures status() {

@@ -291,10 +291,8 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
         if (flow != null) {
             flow.trimWindow(message);
             // The datagrams of a paced stream bypass the code of Aeron that writes timestamps.
-            if (length >= LineReport.FEATURES_OFFSET
-                    && flow.mtu() > 0
-                    && !udpChannel().isChannelSendTimestampEnabled()) {
-                flow.onReport(buffer, length);
+            if (length >= LineReport.END && flow.mtu() > 0 && !udpChannel().isChannelSendTimestampEnabled()) {
+                flow.onReport(buffer);
             }
         }
         super.onStatusMessage(message, buffer, length, source, conductorProxy);

@@ -47,7 +47,8 @@ final class ParityTest {
             int longest = 0;
             for (int i = 0; i < datagrams.length; i++) {
                 final int length = 64 + 32 * random.nextInt(i == 9 ? 63 : 40);
-                datagrams[i] = frame(random, length, position).reservedValue(lost); // ten equal values cancel out
+                // Ten equal values cancel out. Another one needs the long form.
+                datagrams[i] = frame(random, length, position).reservedValue(isShort || i > 0 ? lost : -1);
                 encoder.add(datagrams[i], 0, length, length);
                 if (i != lost && (lost != 11 || i != 3 && i != 7)) {
                     decoder.add(position, datagrams[i], 0, length, length);
@@ -55,7 +56,7 @@ final class ParityTest {
                 position += length;
                 longest = Math.max(longest, length);
             }
-            final ByteBuffer bytes = encoder.finish(isShort);
+            final ByteBuffer bytes = encoder.finish();
             assertEquals(longest + (isShort ? 0 : ParityLayout.DATA_OFFSET), bytes.remaining());
             final int length = decoder.rebuild(groupPosition, new UnsafeBuffer(bytes), bytes.remaining());
             if (lost < 10) {
@@ -105,13 +106,13 @@ final class ParityTest {
     void shouldUseTheLongFormForReservedValuesAndPadding() {
         final Random random = new Random(5);
         encoder.add(frame(random, 64, 0).reservedValue(1), 0, 64, 64);
-        assertEquals(ParityLayout.TYPE, new HeaderFlyweight(encoder.finish(true)).headerType());
+        assertEquals(ParityLayout.TYPE, new HeaderFlyweight(encoder.finish()).headerType());
         encoder.add(frame(random, 64, 0), 0, 64, 4_096);
-        assertEquals(ParityLayout.TYPE, new HeaderFlyweight(encoder.finish(true)).headerType());
+        assertEquals(ParityLayout.TYPE, new HeaderFlyweight(encoder.finish()).headerType());
         encoder.add(frame(random, 32, 0).headerType(HeaderFlyweight.HDR_TYPE_PAD), 0, 32, 32);
-        assertEquals(ParityLayout.TYPE, new HeaderFlyweight(encoder.finish(true)).headerType());
+        assertEquals(ParityLayout.TYPE, new HeaderFlyweight(encoder.finish()).headerType());
         encoder.add(frame(random, 64, 0), 0, 64, 64);
-        assertEquals(ParityLayout.SHORT_TYPE, new HeaderFlyweight(encoder.finish(true)).headerType());
+        assertEquals(ParityLayout.SHORT_TYPE, new HeaderFlyweight(encoder.finish()).headerType());
     }
 
     /** Otherwise a hostile sender could make the receiver read all kept datagrams again with each parity. */
@@ -121,7 +122,7 @@ final class ParityTest {
         decoder.add(0, kept, 0, 64, 64);
         encoder.add(kept, 0, 64, 64);
         encoder.add(frame(new Random(7), 64, 64), 0, 64, 64);
-        final ByteBuffer parity = encoder.finish(false);
+        final ByteBuffer parity = encoder.finish();
         assertEquals(64, decoder.rebuild(0, new UnsafeBuffer(parity), parity.remaining()));
         assertEquals(0, decoder.rebuild(0, new UnsafeBuffer(parity), parity.remaining()));
     }

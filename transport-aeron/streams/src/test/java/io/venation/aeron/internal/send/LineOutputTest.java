@@ -62,7 +62,7 @@ final class LineOutputTest {
         CloseHelper.closeAll(driver, receiver);
     }
 
-    private void connect(final int mtu, final int parity, final int reportLength) throws Exception {
+    private void connect(final int mtu, final int parity) throws Exception {
         driver = EmbeddedDriver.launch(new LineOptions(LineOptions.NO_LIMIT, parity), EmbeddedDriver.LINE_SILENCE_NS);
         receiver = DatagramChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         receiver.setOption(StandardSocketOptions.SO_RCVBUF, 1 << 20);
@@ -72,7 +72,7 @@ final class LineOutputTest {
                                 + receiver.socket().getLocalPort(),
                         1);
         sender = receiver.receive(bytes);
-        report(reportLength, 0);
+        report(LineReport.END, 0);
     }
 
     private void report(final int length, final int flags) throws IOException {
@@ -83,7 +83,7 @@ final class LineOutputTest {
                 .streamId(1)
                 .consumptionTermId(publication.initialTermId())
                 .receiverWindowLength(TERM_LENGTH / 2);
-        LineReport.write(status, 0, 0, 0, publication.initialTermId(), 0, LineReport.SHORT_PARITY);
+        LineReport.write(status, 0, 0, 0, publication.initialTermId(), 0, 0);
         receiver.send(report.limit(length), sender);
     }
 
@@ -106,7 +106,7 @@ final class LineOutputTest {
     @ParameterizedTest
     @ValueSource(ints = {256, MTU, 32_768})
     void shouldSendWholeFramesWithinTheMtuAndAnnounceIt(final int mtu) throws Exception {
-        connect(mtu, 0, LineReport.END);
+        connect(mtu, 0);
         long end = offer(33_000);
         for (int i = 0; i < 20; i++) {
             end = offer(1 + random.nextInt(i % 2 == 0 ? 100 : 3_000));
@@ -127,19 +127,17 @@ final class LineOutputTest {
         assertEquals(mtu, new SetupFlyweight(bytes).mtuLength());
     }
 
-    @ParameterizedTest
-    @CsvSource({"68, 0xffff, 1472", "72, 0xfffe, 1440"})
-    void shouldSendShortParityOnlyIfTheReceiverKnowsIt(final int reportLength, final int type, final int length)
-            throws Exception {
-        connect(MTU, 1, reportLength);
+    @Test
+    void shouldSendParityWithinTheMtu() throws Exception {
+        connect(MTU, 1);
         offer(publication.maxPayloadLength());
-        assertEquals(length, next(type));
+        assertEquals(MTU, next(ParityLayout.SHORT_TYPE));
     }
 
     /** Each message is a long datagram and a short one. */
     @Test
     void shouldEndAGroupBeforeADatagramThatIsTooLongForParity() throws Exception {
-        connect(4_096, 2, LineReport.END);
+        connect(4_096, 2);
         final int length = publication.maxPayloadLength() + 96;
         for (int i = 0; i < 20; i++) { // more than the pacer's first burst, so that messages wait
             offer(length);
@@ -152,7 +150,7 @@ final class LineOutputTest {
 
     @Test
     void shouldBeginAutomaticParityAfterALoss() throws Exception {
-        connect(MTU, LineOptions.PARITY_AUTO, LineReport.END);
+        connect(MTU, LineOptions.PARITY_AUTO);
         offer(100);
         next(HeaderFlyweight.HDR_TYPE_DATA);
         final ByteBuffer request = ByteBuffer.allocate(NakFlyweight.HEADER_LENGTH);
@@ -178,7 +176,7 @@ final class LineOutputTest {
 
     /** The socket is often full within a run. Aeron then passes the same frames again. */
     @ParameterizedTest
-    @CsvSource({"3, 1, 1000, 1440", "1, 1, 1000, 1216", "3, 80, 1000, 1216", "3, 1, 100, 1216"})
+    @CsvSource({"2, 1, 1000, 1440", "0, 1, 1000, 1216", "2, 80, 1000, 1216", "2, 1, 100, 1216"})
     void shouldSendEachDatagramOnceAndFillThemOnlyOnAFastLocalLine(
             final int features, final long roundTripMs, final int megabits, final int shortestLength)
             throws IOException {

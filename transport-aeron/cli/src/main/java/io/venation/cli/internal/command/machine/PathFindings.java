@@ -71,15 +71,15 @@ record PathFindings(InetSocketAddress server, String ownId) {
         return report.node() != null
                 ? Finding.warning(
                         "UDP",
-                        "not tested: the server is a node, or an older release",
-                        "An older release needs UDP in both directions, without NAT at this site. Update Venation there."
+                        "not tested: the server is a node, or has an external media driver",
+                        "An external driver needs UDP in both directions, without NAT at this site."
                                 + " For a node, run: venation node status",
                         null)
                 : new Finding(
                         "UDP",
                         Severity.ERROR,
                         "no answer from port " + server.getPort(),
-                        "Check that a current release runs there with --open. Without keys, there is no fallback to TCP,"
+                        "Check that Venation runs there with --open. Without keys, there is no fallback to TCP,"
                                 + " so each firewall must admit this port.",
                         inboundRule("udp"));
     }

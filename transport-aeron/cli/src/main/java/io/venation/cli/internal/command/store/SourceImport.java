@@ -11,7 +11,6 @@ import io.venation.file.OmittedEntries;
 import io.venation.file.RawPath;
 import io.venation.file.SourceOptions;
 import io.venation.file.SourcePaths;
-import io.venation.object.ObjectLayout;
 import io.venation.object.ObjectWriter;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.RootedStore;
@@ -107,7 +106,7 @@ final class SourceImport {
 
     private FileTreeImporter.Stored putFiles(final RootedStore store, final Progress progress) {
         final FileTreeImporter importer =
-                new FileTreeImporter(store, progress, ObjectLayout.EXTENDED_VERSION, command.console()::error);
+                new FileTreeImporter(store, progress, command.console()::error);
         final FileTreeImporter.Stored stored = importer.put(source.orElseThrow(), options, omitted);
         topMode = OptionalInt.of(importer.topMode());
         return stored;
