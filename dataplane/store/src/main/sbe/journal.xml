@@ -61,7 +61,7 @@
     <field name="generation" id="19" type="uint64" description="of the last fork, 0 if there is none. For each bit, two of the three copies decide"/>
     <field name="generation2" id="20" type="uint64"/>
     <field name="generation3" id="21" type="uint64"/>
-    <field name="takeOverChanges" id="22" type="uint64" description="changes when the take-overs in the history have changed"/>
+    <field name="historyChecksum" id="22" type="int64" description="last four bytes of the history in the state, as a big-endian i32. Up to release 0.3.0, a count of its changes"/>
     <field name="fileChanges" id="23" type="uint64" description="changes when readers must open their segments again"/>
     <field name="stamp" id="24" type="uint64" description="commit of the state that this page describes; 0 while it changes"/>
     <field name="stampCheck" id="25" type="uint64" description="complement of the stamp"/>
@@ -88,17 +88,17 @@
     <field name="lineBytesPerSecond" id="8" type="int64" description="capacity of the line, -1 if unknown"/>
     <field name="failure" id="9" type="FailureText" description="last failure"/>
     <field name="heardNs" id="10" type="int64" description="time of its last message by the monotonic clock of the system"/>
-    <field name="checkedNs" id="11" type="int64" description="when the next fields were set, by the same clock. They are valid for 15 s. Release 0.1.0 does not set them"/>
+    <field name="checkedNs" id="11" type="int64" description="when the next fields were set, by the same clock. They are valid for 15 s"/>
     <field name="stallCause" id="12" type="uint64" description="0 if the link is not stalled"/>
     <field name="waitingSinceMs" id="13" type="int64" description="start of the stall, in ms since 1970"/>
     <field name="path" id="14" type="uint64" description="network path, 0 if it is unknown"/>
     <field name="pathRoundTripNs" id="15" type="int64" description="of the last probe of the path, 0 if there is none"/>
     <field name="confirmed" id="16" type="uint64" description="the last position that the site has reported as a sink of this journal"/>
     <field name="proof" id="17" type="uint64" description="checksum of the name, confirmed, and the epoch of that report"/>
-    <field name="sealedNs" id="18" type="int64" description="equals heardNs, unless a release before 0.2.0 has the connection"/>
+    <field name="reserved" id="18" type="int64" description="any value"/>
     <field name="messageCount" id="19" type="int64" description="messages in the frames before durable, if the site is a source; -1 if unknown"/>
     <field name="epochTag" id="20" type="uint64" description="XOR of the halves of the id of its last known epoch, 0 if unknown"/>
-    <field name="protocol" id="21" type="uint64" description="version of the last connection, 0 if unknown"/>
+    <field name="reserved2" id="21" type="uint64" description="any value"/>
     <field name="alert" id="22" type="uint64" description="0, or the code of a disagreement about the original"/>
     <field name="isSource" id="23" type="uint64" description="1 if durable is the end that the site has announced as a source"/>
         <field name="first" id="24" type="uint64" description="upper 54 bits: the site has received all frames from here on. Lower bits: that number modulo 1,021"/>
@@ -112,7 +112,7 @@
     <field name="payloadLength" id="4" type="uint32" description="0..12,288"/>
     <field name="checksum" id="5" type="uint32" description="CRC32C of the sequence as a u64, payloadOffset and payloadLength"/>
   </sbe:message>
-  <sbe:message name="HistoryEntry" id="5" blockLength="80" description="a take-over or a fork, in the file history">
+  <sbe:message name="HistoryEntry" id="5" blockLength="80" description="a take-over or a fork, in the history of the state">
     <field name="takeOverId" id="1" type="TakeOverId" description="in a fork, the take-over that has permitted it"/>
     <field name="sequence" id="2" type="uint64" description="first frame of the new writer, or first removed frame"/>
     <field name="chainHead" id="3" type="Digest" description="head of the receipt chain before it"/>

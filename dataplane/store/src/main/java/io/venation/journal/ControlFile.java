@@ -100,7 +100,9 @@ final class ControlFile implements AutoCloseable {
     static JournalHistory history(final Path directory) throws IOException {
         try (ControlFile control = ControlFile.openOrNull(directory)) {
             final SiteState state = control == null ? StateFiles.read(directory) : control.keeper.current();
-            return state == null ? JournalHistory.readFile(directory) : JournalHistory.of(state);
+            return state == null
+                    ? JournalHistory.ofFile(directory, JournalHistory.readFile(directory))
+                    : JournalHistory.of(state);
         }
     }
 

@@ -358,40 +358,9 @@ public final class FrameJournal implements AutoCloseable {
         }
     }
 
-    /**
-     * Turns a copy into the original, so that this site can write. Use this if the other site is lost. Records a {@link TakeOver}
-     * durably. Does nothing if the journal is the original.
-     *
-     * @param directory of the journal.
-     * @param kernels   of the calling thread.
-     * @param clock     the current time, for the age of frames.
-     * @throws StoreException if a writer has it open, durable frames are missing, or the directory contains no journal.
-     * @throws IOException    if the disk fails or is full.
-     */
-    public static void takeOver(final Path directory, final FrameKernels kernels, final EpochClock clock)
-            throws IOException {
-        takeOver(directory, kernels, clock, StoreFiles.PLAIN);
-    }
-
-    static void takeOver(
-            final Path directory, final FrameKernels kernels, final EpochClock clock, final StoreFiles files)
-            throws IOException {
-        try (JournalControl control = JournalControl.open(directory)) {
-            if (control.state().isWritable()) {
-                return;
-            }
-        }
-        try (FrameJournal journal = open(directory, kernels, clock, true, files)) {
-            if (journal.next() < journal.control.expectedEnd()) {
-                throw Refusals.missing(directory, journal.next(), journal.control.expectedEnd());
-            }
-            journal.lead(journal.nextEpoch(null, Epoch.Cause.TAKE_OVER));
-        }
-    }
-
-    /** Returns an epoch that begins at the end of this journal. It gets a new id if that is null. All frames must be durable. */
+    /** Returns an epoch that begins at the end of this journal. All frames must be durable. */
     public Epoch nextEpoch(final UUID id, final Epoch.Cause cause) throws IOException {
-        return epochs().next(id, cause, clock.time());
+        return epochs().next(id, cause);
     }
 
     /** Makes this site the original of a new epoch, durably. If durable frames are missing, it records a fork. */
@@ -401,8 +370,7 @@ public final class FrameJournal implements AutoCloseable {
 
     /** Does the same, and makes a further change in the same write of the state. */
     public void lead(final Epoch epoch, final Consumer<SiteState> change) throws IOException {
-        control.peers.resetBeyond(
-                0); // writers of earlier releases would count what the sites have reported to another original
+        control.peers.resetBeyond(0); // the entries show what the sites have reported to another original
         enter(control.state().lineage.with(epoch), false, change);
     }
 
@@ -443,60 +411,15 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     /**
-     * Stores a take-over of this copy's source durably, so that this journal can pass it on. Idempotent.
-     *
-     * @param takeOver from the source.
-     * @return false if the journal has no frame of the new writer yet. Nothing is stored then, because the journal could still copy
-     *     the old writer and need a rewind. Call again after the next frames.
-     * @throws IOException if the disk fails or is full.
-     */
-    public boolean addTakeOver(final TakeOver takeOver) throws IOException {
-        if (next() <= takeOver.sequence()) {
-            return false;
-        }
-        force();
-        control.keeper.update(
-                state -> {
-                    if (!TakeOver.list(JournalHistory.of(state)).contains(takeOver)) {
-                        JournalHistory.enter(
-                                state,
-                                state.lineage.withTakeOver(takeOver.id(), takeOver.sequence(), takeOver.chainHead()),
-                                state.role().leads(),
-                                null);
-                    }
-                },
-                files);
-        return true;
-    }
-
-    /**
-     * Returns whether a take-over is new to this journal. Only such a one permits a {@link #rewind}.
-     *
-     * @param takeOver from the source.
-     * @return false if the journal has made it, copied it, or rewound for it.
-     * @throws IOException if the disk fails.
-     */
-    public boolean canRewind(final TakeOver takeOver) throws IOException {
-        return !JournalHistory.of(control.reloadState()).hasFollowed(takeOver.id());
-    }
-
-    /**
      * Moves the frames from a fork on into a {@linkplain JournalFork#tail journal of their own}, and turns this journal into a copy. Removes
      * the signatures and the peers beyond the fork. No thread may append meanwhile.
      *
-     * @param fork     sequence of the first frame that differs from the source, below {@link #next()}.
-     * @param takeOver from the source.
+     * @param fork    sequence of the first frame that differs from the source, below {@link #next()}.
+     * @param lineage of the source, whose epoch the journal enters. The caller has checked that epoch.
      * @return the record of the rewind.
-     * @throws StoreException if the take-over is not {@linkplain #canRewind new} or has another history, the frame is not kept, or the
-     *                        disk is full. The journal is then unchanged.
+     * @throws StoreException if the frame is not kept, or the disk is full. The journal is then unchanged.
      * @throws IOException    if the disk fails. Open the journal again: it is then either unchanged or rewound.
      */
-    public JournalFork rewind(final long fork, final TakeOver takeOver) throws IOException {
-        new JournalRewind(directory, control, kernels, files).requireNew(fork, takeOver);
-        return rewind(fork, epochs().after(fork, takeOver), 0);
-    }
-
-    /** Does the same as {@link #rewind(long, TakeOver)}, and enters the epoch of the source. The caller has checked that epoch. */
     public JournalFork rewind(final long fork, final Lineage lineage) throws IOException {
         return rewind(fork, lineage, 0);
     }

@@ -33,8 +33,8 @@ import org.agrona.concurrent.SystemNanoClock;
  * <p>The writer of the journal sets the positions and the times. The process that connects to other sites sets the
  * entries of the peers. Any thread may read.
  *
- * <p>Earlier releases share the file, and it has no checksum. So it contains only hints: each value that a decision needs is compared with
- * the {@linkplain #state() state}, the segments or a proof.
+ * <p>The file has no checksum. So it contains only hints: each value that a decision needs is compared with the
+ * {@linkplain #state() state}, the segments or a proof.
  *
  * <p>A thread of any process can sleep until a position changes. It waits on a futex: the lower half of that position.
  */
@@ -168,10 +168,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
     /** Repairs the files of the state, and the hints that do not belong to the writer. Call it about once a second. */
     public void checkHints() throws IOException {
         file.restore();
-        final SiteState state = keeper.repair();
-        if (!state.role().isCopy()) {
-            peers.correctHints(state.epoch().id());
-        }
+        keeper.repair();
     }
 
     /** Returns the signal for the changes that this process makes, for the link's own classes. */
@@ -270,7 +267,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
     /**
      * Returns whether the journal has format 3. It gets that before its first block of compressed messages, and keeps it.
      *
-     * @return false if earlier releases can read all its messages.
+     * @return false if it has never had a block.
      */
     public boolean hasBlocks() {
         return file.hasBlocks();
@@ -284,15 +281,6 @@ public final class JournalControl implements JournalView, AutoCloseable {
     @Override
     public long generation() {
         return keeper.generation();
-    }
-
-    /**
-     * Tells when to call {@link TakeOver#list} again.
-     *
-     * @return a number that changes after each change of that list.
-     */
-    public long takeOverChanges() {
-        return hints.takeOverChanges();
     }
 
     /** Makes all values durable. */
@@ -468,7 +456,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
      * Sleeps until {@link #readable()} changes. It can return early, but not because of an interrupt.
      *
      * @param sequence  the method returns at once if this frame is readable.
-     * @param timeoutNs longest sleep. A writer of release 0.1.0 ends no sleep.
+     * @param timeoutNs longest sleep.
      */
     public void awaitReadable(final long sequence, final long timeoutNs) {
         final ControlPosition position = isCopy() ? hints.written : hints.durable;
@@ -483,7 +471,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
      *
      * @param count     as for {@link #replicated}. With an arbiter, it can be 0.
      * @param sequence  the method returns at once if this frame is durable at so many sites, and in the in-sync set if there is one.
-     * @param timeoutNs longest sleep. Before Linux 5.16, it can miss the change of a second site at its very start. A source of release 0.1.0 ends no sleep.
+     * @param timeoutNs longest sleep. Before Linux 5.16, it can miss the change of a second site at its very start.
      */
     public void awaitReplicated(final int count, final long sequence, final long timeoutNs) {
         final long word = hints.get(PeerTable.SITES_WORD_OFFSET);
@@ -552,7 +540,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
     /** Does the same for the reports that the sites have made in one epoch. */
     @Override
     public long replicated(final int count, final UUID epochId) {
-        return peers.replicated(count, epochId, state().epoch().id().equals(epochId) ? durable() : 0);
+        return peers.replicated(count, epochId);
     }
 
     /** Returns the end of the frames that one directory has confirmed in an epoch, for the link's own classes. Allocates nothing. */
@@ -596,7 +584,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
      */
     long deletable() {
         final SiteState state = state();
-        final int hint = hints.requiredSitesHint(); // an earlier release sets only the hint
+        final int hint = hints.requiredSitesHint(); // a full disk can have refused the state
         final int count = hint > state.requiredSites ? hint : state.countedSites();
         final long last = hints.isRewinding() ? 0 : durable() - 1;
         final long end = isCopy()

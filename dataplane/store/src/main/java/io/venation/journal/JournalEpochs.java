@@ -37,17 +37,16 @@ final class JournalEpochs {
     }
 
     /** See {@link FrameJournal#nextEpoch}. */
-    Epoch next(final UUID id, final Epoch.Cause cause, final long nowMs) throws IOException {
+    Epoch next(final UUID id, final Epoch.Cause cause) throws IOException {
         if (cause == Epoch.Cause.TAKE_OVER
                 && (control.content() == StreamContent.MESSAGES || !control.isContentDecided())) {
             requireLastFrame();
         }
-        final UUID own = id == null ? newId(nowMs) : id;
         final long number =
-                new JournalRewind(directory, control, kernels, files).atEnd(own).messageNumber();
+                new JournalRewind(directory, control, kernels, files).atEnd(id).messageNumber();
         return control.state()
                 .epoch()
-                .next(own, control.hints.durable.get(), number < 0 ? control.written() : number, cause);
+                .next(id, control.hints.durable.get(), number < 0 ? control.written() : number, cause);
     }
 
     /** Returns an id that depends on the end of the journal, the time, the process and the files of this site. */
@@ -58,7 +57,6 @@ final class JournalEpochs {
                 ProcessHandle.current().pid(),
                 directory.toAbsolutePath(),
                 StoreFiles.fileKey(directory),
-                control.takeOverChanges(),
                 control.state().commit,
                 control.state().epoch().id());
         return UUID.nameUUIDFromBytes(facts.toString().getBytes(StandardCharsets.UTF_8));
@@ -66,7 +64,6 @@ final class JournalEpochs {
 
     /** Returns the lineage with an epoch that begins at a lost frame. */
     Lineage withGap(final long first, final long nowMs) throws IOException {
-
         final Digest head;
         try (JournalReader reader = new JournalReader(directory, control, kernels)) {
             final Digest known = reader.chainHead(first);
@@ -94,15 +91,6 @@ final class JournalEpochs {
             files.force(path, file);
         }
         files.forceDirectory(directory);
-    }
-
-    /** Returns the lineage after a rewind for a take-over whose parent is unknown. */
-    Lineage after(final long fork, final TakeOver takeOver) {
-        final List<Epoch> kept = control.state().lineage.epochs().stream()
-                .takeWhile(epoch -> epoch.number() == 0 || epoch.sequence() < fork)
-                .toList();
-        return (kept.isEmpty() ? Lineage.of(control.header().streamId()) : new Lineage(kept))
-                .withTakeOver(takeOver.id(), takeOver.sequence(), takeOver.chainHead());
     }
 
     /** Takes a role in the last epoch of a lineage. Records a fork if that epoch replaces frames that the disk has lost. */

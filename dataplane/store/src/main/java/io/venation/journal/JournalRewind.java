@@ -57,21 +57,6 @@ final class JournalRewind {
         this.files = files;
     }
 
-    /** Throws unless the journal has never followed a take-over, and shares its history. */
-    void requireNew(final long sequence, final TakeOver takeOver) throws IOException {
-        if (JournalHistory.of(control.state()).hasFollowed(takeOver.id())) {
-            throw refusal("it has followed the take-over at frame " + takeOver.sequence() + " before");
-        }
-        try (JournalReader reader = new JournalReader(directory, control, kernels)) {
-            final Digest head = takeOver.sequence() <= Math.min(sequence, control.written())
-                    ? reader.chainHead(takeOver.sequence())
-                    : null;
-            if (head != null && !head.equals(takeOver.chainHead())) {
-                throw refusal("the take-over at frame " + takeOver.sequence() + " belongs to another history");
-            }
-        }
-    }
-
     /**
      * Takes steps 1 and 2. All frames must be durable. Call {@link #settle} afterwards, also after an exception.
      *
@@ -157,7 +142,7 @@ final class JournalRewind {
         return new TailStart(fork, 0);
     }
 
-    /** Skips the generations of existing tails, because the operator can have deleted a damaged history. */
+    /** Skips the generations of existing tails, because a journal can have lost its records of forks. */
     private long nextGeneration() {
         long generation = Math.max(JournalHistory.of(control.state()).generation(), control.generation()) + 1;
         while (Files.exists(SavedTail.path(directory, generation), LinkOption.NOFOLLOW_LINKS)) {
@@ -186,7 +171,6 @@ final class JournalRewind {
     }
 
     private void publish(final ChainPosition fork, final long generation) throws IOException {
-
         control.end(fork);
         control.hints.generation(generation); // a reader that sees it also sees the lower positions
         control.peers.resetBeyond(fork.sequence());
@@ -210,7 +194,6 @@ final class JournalRewind {
         keepSignatures(SegmentFiles.headsPath(tail, first), SegmentFiles.headsPath(directory, first), fork - first);
         files.forceDirectory(directory);
         control.hints.onFilesReplaced();
-        control.hints.onTakeOversChanged();
     }
 
     /** Keeps the signatures of up to {@code frameCount} frames. It reads the saved file, because an interruption can tear the other. */

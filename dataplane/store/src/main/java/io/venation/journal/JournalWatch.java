@@ -38,7 +38,7 @@ public final class JournalWatch {
     /**
      * Sleeps, unless a journal has changed since the last call. It can return early, but not because of an interrupt.
      *
-     * @param timeoutNs longest sleep. A writer of release 0.1.0 ends no sleep.
+     * @param timeoutNs longest sleep.
      * @return whether a durable position has changed.
      */
     public boolean await(final long timeoutNs) {

@@ -88,7 +88,6 @@ final class OpenSegments implements AutoCloseable {
 
     /** Adds the next segment. It is durable at once if it is the first one, or if the journal has format 1. */
     void begin(final SegmentHeader header) throws IOException {
-        // Version 0.1.0 can share a journal of format 1, and does not look for pending segments.
         if (last == null || control.file.format() == SegmentFormat.PADDED_BYTES) {
             finish();
             resume(Segment.create(directory, control.file, header, files));

@@ -110,34 +110,19 @@ public final class PeerStatus {
         return mix(mix(nameHash, sequence), tag(epochId));
     }
 
-    /**
-     * Returns the position that the site of an entry has confirmed in an epoch, or 0. Allocates nothing.
-     *
-     * @param unprovenLimit an earlier release writes no proof. Its position counts up to here, and only while the site is connected.
-     */
-    static long confirmed(final MemorySegment memory, final long entry, final UUID epochId, final long unprovenLimit) {
-        final long heardNs = (long) LONG.getAcquire(memory, entry + PeerEntryEncoder.heardNsEncodingOffset());
-        if (heardNs == 0) {
+    /** Returns the position that the site of an entry has confirmed in an epoch, or 0. Allocates nothing. */
+    static long confirmed(final MemorySegment memory, final long entry, final UUID epochId) {
+        if ((long) LONG.getAcquire(memory, entry + PeerEntryEncoder.heardNsEncodingOffset()) == 0) {
             return 0;
         }
         final long sequence = (long) LONG.getAcquire(memory, entry + PeerEntryEncoder.confirmedEncodingOffset());
         final long proof = (long) LONG.getAcquire(memory, entry + PeerEntryEncoder.proofEncodingOffset());
-        final long proven = proof == proof(nameHash(memory, entry), sequence, epochId) ? sequence : 0;
-        if (heardNs == (long) LONG.getAcquire(memory, entry + PeerEntryEncoder.sealedNsEncodingOffset())) {
-            return proven;
-        }
-        final long unproven = (long) LONG.getAcquire(memory, entry + PeerEntryEncoder.durableEncodingOffset());
-        final long ageNs = CLOCK.nanoTime() - heardNs;
-        final boolean isConnected = (long) LONG.getAcquire(memory, entry + PeerEntryEncoder.stateEncodingOffset()) == 1
-                && ageNs >= 0
-                && ageNs <= SILENCE_NS;
-        final boolean isOwn = (long) LONG.getAcquire(memory, entry + PeerEntryEncoder.sealedNsEncodingOffset()) != 0;
-        return isConnected && !isOwn && unproven <= unprovenLimit ? Math.max(proven, unproven) : proven;
+        return proof == proof(nameHash(memory, entry), sequence, epochId) ? sequence : 0;
     }
 
     /** Returns the end of the frames that the peer has confirmed as a sink in the current epoch. Only they count as replicated. */
     public long confirmed() {
-        return confirmed(memory, 0, control.state().epoch().id(), control.durable());
+        return confirmed(memory, 0, control.state().epoch().id());
     }
 
     /** Returns false if damage or another peer has changed the name in this entry. Look the peer up again then. */
@@ -176,7 +161,7 @@ public final class PeerStatus {
                 && get(PeerEntryEncoder.keyTagEncodingOffset()) == checkedKey(directoryTag, keyTag);
     }
 
-    /** Returns false if the identity is damaged, or an earlier release has made the entry. */
+    /** Returns false if the identity is damaged, or the entry has none yet. */
     public boolean isIdentified() {
         return hasIdentity(
                 get(PeerEntryEncoder.directoryTagEncodingOffset()), get(PeerEntryEncoder.keyTagEncodingOffset()));
@@ -209,9 +194,7 @@ public final class PeerStatus {
     }
 
     private void heard() {
-        final long nowNs = CLOCK.nanoTime();
-        set(PeerEntryEncoder.sealedNsEncodingOffset(), nowNs);
-        set(PeerEntryEncoder.heardNsEncodingOffset(), nowNs);
+        set(PeerEntryEncoder.heardNsEncodingOffset(), CLOCK.nanoTime());
     }
 
     private long get(final int offset) {
@@ -262,8 +245,7 @@ public final class PeerStatus {
     public void streaming(final boolean isStreaming) {
         heard();
         set(PeerEntryEncoder.stateEncodingOffset(), isStreaming ? 1 : 0);
-        if (!isStreaming) { // the next process can be of a release that sets no check
-            set(PeerEntryEncoder.sealedNsEncodingOffset(), 0);
+        if (!isStreaming) {
             checked(0, 0, 0, 0);
         }
     }
@@ -288,7 +270,7 @@ public final class PeerStatus {
         set(PeerEntryEncoder.checkedNsEncodingOffset(), CLOCK.nanoTime());
     }
 
-    /** Returns the end of the frames that are durable at the peer. */
+    /** Returns the last end that the peer has reported, as a sink or as a source. Unlike {@link #confirmed()}, it has no proof. */
     public long durable() {
         return get(PeerEntryEncoder.durableEncodingOffset());
     }
@@ -328,7 +310,7 @@ public final class PeerStatus {
         heard();
     }
 
-    /** Sets the position that writers of earlier releases trust. */
+    /** Sets the value of {@link #durable()}. */
     void hint(final long sequence) {
         if (sequence != durable()) {
             set(PeerEntryEncoder.durableEncodingOffset(), sequence);
@@ -355,15 +337,14 @@ public final class PeerStatus {
         return isSource() ? get(PeerEntryEncoder.messageCountEncodingOffset()) : UNKNOWN;
     }
 
-    /** Returns 0 if an earlier release has made the last connection. */
-    public int protocol() {
-        return (int) get(PeerEntryEncoder.protocolEncodingOffset());
-    }
-
     /** Records the epoch of the peer. */
     public void met(final UUID epochId) {
-        set(PeerEntryEncoder.protocolEncodingOffset(), 5);
         set(PeerEntryEncoder.epochTagEncodingOffset(), tag(epochId));
+    }
+
+    /** Returns false if the epoch of the peer was never recorded, as in a journal of a release before 0.2.0. */
+    public boolean hasEpoch() {
+        return get(PeerEntryEncoder.epochTagEncodingOffset()) != 0;
     }
 
     /** Returns whether the peer was in an epoch when it was last heard. */

@@ -59,19 +59,17 @@ final class PeerTable {
         return peers;
     }
 
-    /** See {@link PeerStatus#confirmed(MemorySegment, long, UUID, long)} for the limit. */
-    long replicated(final int count, final UUID epochId, final long unprovenLimit) {
-
+    long replicated(final int count, final UUID epochId) {
         // the highest position that at least `count` peers have reached
         long replicated = 0;
         for (int i = 0; i < PEER_LIMIT; i++) {
-            final long candidate = confirmedAt(i, epochId, unprovenLimit);
+            final long candidate = confirmedAt(i, epochId);
             if (candidate <= replicated) {
                 continue;
             }
             int reached = 1;
             for (int j = 0; j < PEER_LIMIT && reached < count; j++) {
-                reached += j != i && confirmedAt(j, epochId, unprovenLimit) >= candidate ? 1 : 0;
+                reached += j != i && confirmedAt(j, epochId) >= candidate ? 1 : 0;
             }
             if (reached >= count) {
                 replicated = candidate;
@@ -85,26 +83,11 @@ final class PeerTable {
         for (int i = 0; i < PEER_LIMIT; i++) {
             final long entry = PEERS_OFFSET + (long) i * PEER_LENGTH;
             if (PeerStatus.directoryTag(memory, entry) == directoryTag) {
-                final long confirmed = confirmedAt(i, epochId, 0);
+                final long confirmed = confirmedAt(i, epochId);
                 return PeerStatus.directoryTag(memory, entry) == directoryTag ? confirmed : 0;
             }
         }
         return 0;
-    }
-
-    /** Lowers the positions that no proof confirms, because a writer of an earlier release trusts them. */
-    void correctHints(final UUID epochId) {
-        for (int i = 0; i < PEER_LIMIT; i++) {
-            if (durableAt(i) != 0
-                    && (entry(i).protocol() != 0
-                            || entry(i).name().isEmpty()
-                            || Long.compareUnsigned(durableAt(i), control.written()) > 0)) {
-                final long confirmed = confirmedAt(i, epochId, control.durable());
-                if (Long.compareUnsigned(durableAt(i), confirmed) > 0) {
-                    entry(i).hint(confirmed);
-                }
-            }
-        }
     }
 
     /** Forgets the positions of the peers beyond a frame, because new frames will have their sequences. */
@@ -128,7 +111,7 @@ final class PeerTable {
         return hints.get(PEERS_OFFSET + (long) index * PEER_LENGTH + PeerEntryEncoder.durableEncodingOffset());
     }
 
-    private long confirmedAt(final int index, final UUID epochId, final long unprovenLimit) {
-        return PeerStatus.confirmed(memory, PEERS_OFFSET + (long) index * PEER_LENGTH, epochId, unprovenLimit);
+    private long confirmedAt(final int index, final UUID epochId) {
+        return PeerStatus.confirmed(memory, PEERS_OFFSET + (long) index * PEER_LENGTH, epochId);
     }
 }

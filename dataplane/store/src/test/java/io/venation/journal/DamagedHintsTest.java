@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
@@ -103,16 +104,13 @@ final class DamagedHintsTest {
     }
 
     @Test
-    void shouldNotTakeOverWithoutTheLastDurableFrames() throws IOException {
+    void shouldRecordAForkIfItTakesOverWithoutTheLastDurableFrames() throws IOException {
         final Path directory = create("journal", true);
         Files.delete(SegmentFiles.path(directory, END - 2));
         Files.delete(directory.resolve(ControlMap.NAME));
-        final StoreException refused = assertThrows(
-                StoreException.class,
-                () -> FrameJournal.takeOver(directory, frames.kernels, SystemEpochClock.INSTANCE));
-        assertTrue(refused.getMessage().contains("frames 24 to 25 were durable and are missing"), refused.getMessage());
         try (FrameJournal journal = frames.open(directory, true)) {
-            journal.lead(journal.nextEpoch(null, Epoch.Cause.TAKE_OVER));
+            assertEquals(END, journal.control().expectedEnd());
+            journal.lead(journal.nextEpoch(UUID.randomUUID(), Epoch.Cause.TAKE_OVER));
         }
         assertEquals(END - 2, JournalFork.list(directory).getFirst().sequence());
     }

@@ -11,6 +11,7 @@ import io.venation.Allocation;
 import io.venation.codec.journal.JournalControlEncoder;
 import io.venation.codec.journal.PeerEntryEncoder;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.FrameLocation;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
@@ -192,7 +193,9 @@ class FrameJournalTest {
         }
         final StoreException refused = assertThrows(StoreException.class, () -> open(false));
         assertTrue(refused.getMessage().contains("is a copy"), refused.getMessage());
-        FrameJournal.takeOver(directory(), frames.kernels, SystemEpochClock.INSTANCE);
+        try (FrameJournal copy = open(true)) {
+            copy.lead(copy.nextEpoch(UUID.randomUUID(), Epoch.Cause.TAKE_OVER));
+        }
         try (FrameJournal journal = open(false)) {
             frames.append(journal, 3);
             assertEquals(0, journal.control().replicated(1));

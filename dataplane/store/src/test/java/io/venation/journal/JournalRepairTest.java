@@ -18,6 +18,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.UUID;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.agrona.concurrent.SystemEpochClock;
@@ -371,7 +372,7 @@ final class JournalRepairTest {
         damaged = create("rewound", fork);
         final byte[] older = Files.readAllBytes(segment(2));
         try (FrameJournal journal = frames.open(damaged, true)) {
-            journal.rewind(fork, journal.control().state().lineage.with(journal.nextEpoch(null, Epoch.Cause.GAP)));
+            journal.rewind(fork, journal.control().state().lineage.with(journal.nextEpoch(UUID.randomUUID(), Epoch.Cause.GAP)));
             while (journal.next() < FRAME_COUNT) {
                 frames.append(journal, 1);
             }

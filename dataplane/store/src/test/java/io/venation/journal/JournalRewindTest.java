@@ -10,8 +10,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.MixedMessages.Message;
+import io.venation.journal.internal.ChainPosition;
+import io.venation.journal.internal.Epoch;
+import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.journal.internal.state.JournalHistory;
+import io.venation.journal.internal.state.StateFiles;
 import io.venation.seal.ResultCode;
 import io.venation.store.PowerLoss;
 import io.venation.store.SmallDisk;
@@ -77,18 +82,34 @@ final class JournalRewindTest {
         return bytes;
     }
 
-    private TakeOver takeOver(final Path directory, final long sequence) throws IOException {
+    /** Returns the epochs of a site that has taken the stream over at a frame of a journal. */
+    private Lineage takeOver(final Path directory, final long sequence) throws IOException {
         try (JournalControl control = JournalControl.open(directory);
                 JournalReader reader = new JournalReader(directory, control, frames.kernels)) {
-            return new TakeOver(new UUID(7, sequence), sequence, reader.chainHead(sequence));
+            final Lineage common = new Lineage(control.state().lineage.epochs().stream()
+                    .takeWhile(epoch -> epoch.number() == 0 || epoch.sequence() < sequence)
+                    .toList());
+            final ChainPosition start = new ChainPosition(sequence, reader.chainHead(sequence));
+            return common.with(common.last().next(new UUID(7, sequence), start, sequence, Epoch.Cause.TAKE_OVER));
         }
     }
 
+    private static boolean hasEntered(final FrameJournal journal, final Lineage takeOver) throws IOException {
+        return journal.control().reloadState().lineage.equals(takeOver);
+    }
+
+    /** Returns the first frames of the take-overs in the history of a journal. */
+    private static List<Long> takeOvers(final Path directory) throws IOException {
+        return ControlFile.history(directory).takeOvers().stream()
+                .map(JournalHistory.Entry::sequence)
+                .toList();
+    }
+
     /** Checks that a journal is either unchanged or rewound, and rewinds it in the first case. Returns whether it was rewound. */
-    private boolean recover(final Path directory, final TakeOver takeOver) throws IOException {
+    private boolean recover(final Path directory, final Lineage takeOver) throws IOException {
         final boolean wasRewound;
         try (FrameJournal journal = frames.open(directory, true)) {
-            wasRewound = !journal.canRewind(takeOver);
+            wasRewound = hasEntered(journal, takeOver);
             assertFalse(Files.exists(SavedTail.pendingPath(directory, 1)), directory.toString());
             if (!wasRewound) {
                 frames.check(directory, 0, END);
@@ -101,9 +122,9 @@ final class JournalRewindTest {
             assertEquals(0, journal.control().peer("ahead").durable());
             assertEquals(FORK + 1, frames.append(journal, 1), directory.toString());
         }
-        final JournalFork fork = new JournalFork(1, FORK, -1, takeOver.id());
+        final JournalFork fork = new JournalFork(1, FORK, -1, takeOver.last().id());
         assertEquals(List.of(fork), JournalFork.list(directory));
-        assertEquals(List.of(takeOver), TakeOver.list(directory));
+        assertEquals(List.of((long) FORK), takeOvers(directory));
         frames.check(directory, 0, FORK + 1);
         frames.check(fork.tail(directory), FORK, END);
         assertArrayEquals(signatures(3), Files.readAllBytes(SegmentFiles.headsPath(directory, 8)));
@@ -117,17 +138,16 @@ final class JournalRewindTest {
     @ValueSource(ints = {0, 8, FORK, END - 1})
     void shouldRewindOnceWhileAReaderHasTheOldFilesOpen(final int sequence) throws IOException {
         final Path directory = create("journal");
-        final TakeOver takeOver = takeOver(directory, sequence);
+        final Lineage takeOver = takeOver(directory, sequence);
         try (JournalControl control = JournalControl.open(directory);
                 JournalReader reader = new JournalReader(directory, control, frames.kernels);
                 FrameJournal journal = frames.open(directory, true)) {
             assertEquals(journal.chainHead(), reader.chainHead(END));
             final JournalFork fork = journal.rewind(sequence, takeOver);
-            assertEquals(takeOver.chainHead(), journal.chainHead());
+            assertEquals(takeOver.last().chainHead(), journal.chainHead());
             journal.append(frames.seal(sequence, 30 - sequence, 77), SealedFrameLayout.LENGTH, 30 - sequence);
             assertEquals(journal.chainHead(), reader.chainHead(30));
             assertEquals(1, control.generation());
-            assertThrows(StoreException.class, () -> journal.rewind(sequence, takeOver));
             frames.check(fork.tail(directory), sequence, END);
         }
         Files.delete(directory.resolve(ControlMap.NAME));
@@ -138,13 +158,10 @@ final class JournalRewindTest {
     }
 
     @Test
-    void shouldRefuseAnotherHistoryAndFramesThatItLacks() throws IOException {
+    void shouldRefuseFramesThatItLacks() throws IOException {
         final Path directory = create("journal");
-        final TakeOver takeOver = takeOver(directory, FORK);
+        final Lineage takeOver = takeOver(directory, FORK);
         try (FrameJournal journal = frames.open(directory, true)) {
-            assertThrows(
-                    StoreException.class,
-                    () -> journal.rewind(FORK, new TakeOver(takeOver.id(), 9, takeOver.chainHead())));
             assertThrows(StoreException.class, () -> journal.rewind(END, takeOver));
             assertThrows(StoreException.class, () -> journal.rewind(-1, takeOver));
         }
@@ -168,54 +185,101 @@ final class JournalRewindTest {
     void shouldRecordRepeatedFailovers() throws IOException {
         final Path directory = create("journal");
         try (FrameJournal journal = frames.open(directory, true)) {
-            assertFalse(journal.addTakeOver(takeOver(directory, END)), "no frame of its writer is here");
-            assertTrue(journal.addTakeOver(takeOver(directory, 2)));
-            assertTrue(journal.addTakeOver(takeOver(directory, 2)));
-            assertEquals(1, journal.control().takeOverChanges());
-            assertFalse(journal.canRewind(takeOver(directory, 2)));
+            journal.follow(takeOver(directory, 2));
             journal.rewind(20, takeOver(directory, 20));
         }
         final PowerLoss files = new PowerLoss(directory);
-        FrameJournal.takeOver(directory, frames.kernels, SystemEpochClock.INSTANCE, files);
+        final Epoch own;
+        try (FrameJournal journal =
+                FrameJournal.open(directory, frames.kernels, SystemEpochClock.INSTANCE, true, files)) {
+            own = journal.nextEpoch(UUID.randomUUID(), Epoch.Cause.TAKE_OVER);
+            journal.lead(own);
+        }
         final Path left = folder.resolve("left");
         files.leave(left, new SplittableRandom(SEED));
-        final TakeOver own = TakeOver.list(left).get(2);
+        assertEquals(List.of(2L, 20L, 20L), takeOvers(left));
         try (FrameJournal journal = frames.open(left, false)) {
-            assertEquals(new TakeOver(own.id(), 20, journal.chainHead()), own);
+            assertEquals(own, journal.control().state().epoch());
+            assertEquals(new ChainPosition(20, journal.chainHead()), own.start());
             journal.rewind(5, takeOver(left, 5));
             frames.append(journal, 9);
             journal.rewind(9, takeOver(left, 9));
-            assertFalse(journal.canRewind(own));
+            assertTrue(journal.control().state().hasAbandoned(own.id()));
         }
-        assertEquals(
-                List.of(2L, 5L, 9L),
-                TakeOver.list(left).stream().map(TakeOver::sequence).toList());
+        assertEquals(List.of(2L, 5L, 9L), takeOvers(left));
         assertEquals(5, JournalFork.since(left, 0).sequence());
         assertEquals(9, JournalFork.since(left, 2).sequence());
         assertNull(JournalFork.since(left, 3));
     }
 
-    @Test
-    void shouldRestoreADamagedHistoryFromTheState() throws IOException {
+    /** Release 0.1.1 records a rewind only in the hints and the file, also if a later release has left a state. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldMoveTheFileHistoryIntoTheState(final boolean hasState) throws IOException {
         final Path directory = create("journal");
-        final TakeOver takeOver = takeOver(directory, FORK);
+        final SiteState before = StateFiles.read(directory);
+        final Lineage takeOver = takeOver(directory, FORK);
         recover(directory, takeOver);
-        final Path history = directory.resolve(JournalHistory.NAME);
-        final byte[] bytes = Files.readAllBytes(history);
-        for (int i = 0; i < bytes.length; i++) {
-            bytes[i] ^= 1;
-            Files.write(history, bytes, StandardOpenOption.WRITE);
-            assertEquals(List.of(takeOver), TakeOver.list(directory));
-            bytes[i] ^= 1;
+        final byte[] half = StateFiles.read(directory).history;
+        final Path history = Files.write(directory.resolve(JournalHistory.NAME), new byte[half.length]);
+        Files.write(history, half, StandardOpenOption.APPEND);
+        try (JournalControl control = JournalControl.open(directory)) {
+            control.hints.stamp(hasState ? before.commit : 0);
         }
-        Files.write(history, new byte[bytes.length]);
+        deleteState(directory);
+        if (hasState) {
+            StateFiles.write(directory, before, StoreFiles.PLAIN);
+        }
+
         frames.open(directory, true).close();
-        assertArrayEquals(bytes, Files.readAllBytes(history));
-        Files.delete(history);
-        try (FrameJournal journal = frames.open(directory, true)) {
-            assertFalse(journal.canRewind(takeOver));
+
+        assertFalse(Files.exists(history));
+        final SiteState state = StateFiles.read(directory);
+        assertEquals(takeOver.last().id(), state.epoch().id());
+        assertTrue(state.role().isCopy());
+        assertEquals(FORK, JournalFork.since(state, 0).sequence());
+        frames.check(directory, 0, FORK + 1);
+    }
+
+    private static void deleteState(final Path directory) throws IOException {
+        for (final String name : StateFiles.NAMES) {
+            Files.delete(directory.resolve(name));
         }
-        frames.check(SavedTail.path(directory, 1), FORK, END);
+    }
+
+    @Test
+    void shouldReportThatItsEpochsAreLostWithBothStateFiles() throws IOException {
+        final Path directory = create("journal");
+        deleteState(directory);
+        recover(directory, takeOver(directory, FORK)); // without a failover, the hints suffice
+        deleteState(directory);
+
+        final String refusal = assertThrows(StoreException.class, () -> JournalControl.open(directory))
+                .getMessage();
+
+        assertTrue(refusal.contains("its epochs are lost"), refusal);
+        Files.delete(directory.resolve(ControlMap.NAME));
+        frames.open(directory, false).close();
+        frames.check(directory, 0, FORK + 1);
+    }
+
+    /** A backup of a running site can have copied the state before the control file. */
+    @Test
+    void shouldKeepTheEpochsOfAnOlderState() throws IOException {
+        final Path directory = create("journal");
+        final Lineage takeOver = takeOver(directory, FORK);
+        recover(directory, takeOver);
+        final SiteState older = StateFiles.read(directory);
+        try (FrameJournal journal = frames.open(directory, true)) {
+            frames.append(journal, 1);
+        }
+        StateFiles.write(directory, older, StoreFiles.PLAIN);
+
+        try (FrameJournal journal = frames.open(directory, true)) {
+            assertEquals(takeOver.last().id(), journal.control().state().epoch().id());
+            assertEquals(1, journal.control().generation());
+            assertEquals(FORK + 2, journal.next());
+        }
     }
 
     /** The message 6 has the frames 6 to 10. */
@@ -238,7 +302,7 @@ final class JournalRewindTest {
     @Tag("slow")
     void shouldSurviveAKillAndALossOfPowerAtEachStep() throws IOException {
         final Path directory = create("journal");
-        final TakeOver takeOver = takeOver(directory, FORK);
+        final Lineage takeOver = takeOver(directory, FORK);
         final RewindCrashes crashes = new RewindCrashes(directory, SEED);
         try (FrameJournal journal =
                 FrameJournal.open(directory, frames.kernels, SystemEpochClock.INSTANCE, true, crashes)) {
@@ -258,7 +322,7 @@ final class JournalRewindTest {
         boolean isDone = false;
         for (int step = 0; !isDone; step++) {
             final Path directory = create("step " + step);
-            final TakeOver takeOver = takeOver(directory, FORK);
+            final Lineage takeOver = takeOver(directory, FORK);
             final PowerLoss files = new PowerLoss(directory);
             try (FrameJournal journal =
                     FrameJournal.open(directory, frames.kernels, SystemEpochClock.INSTANCE, true, files)) {
@@ -281,11 +345,11 @@ final class JournalRewindTest {
         assumeTrue(disk != null, "skipped: this user cannot mount a small disk");
         try (disk) {
             final Path directory = create("disk/journal");
-            final TakeOver takeOver = takeOver(directory, FORK);
+            final Lineage takeOver = takeOver(directory, FORK);
             try (FrameJournal journal = frames.open(directory, true);
                     FileChannel filler = FileChannel.open(disk.fill(), StandardOpenOption.WRITE)) {
                 assertThrows(StoreException.class, () -> journal.rewind(FORK, takeOver));
-                while (journal.canRewind(takeOver)) {
+                while (!hasEntered(journal, takeOver)) {
                     filler.truncate(filler.size() - SegmentHeader.PAGE_LENGTH);
                     try {
                         journal.rewind(FORK, takeOver);

@@ -38,7 +38,9 @@ final class PeerSurvey implements AutoCloseable {
         hasMessages = control.content() == StreamContent.MESSAGES;
         entries = control.peers();
         source = entries.stream()
-                .filter(entry -> state.role().isCopy() && entry.isSource())
+                .filter(entry -> state.role().isCopy()
+                        && (entry.isSource()
+                                || entry.durable() > control.written())) // a journal before 0.2.0 marks no source
                 .max(Comparator.comparing(PeerStatus::isStreaming).thenComparingLong(PeerStatus::heardMs))
                 .orElse(null);
         search = new MessageSearch(directory, control, Kernels.select());
@@ -48,7 +50,7 @@ final class PeerSurvey implements AutoCloseable {
         final List<Peer> peers = new ArrayList<>();
         for (final PeerStatus entry : entries) {
             final Relation relation = relation(entry);
-            final long durable = relation == Relation.SINK ? entry.confirmed() : entry.durable();
+            final long durable = relation == Relation.SINK && entry.hasEpoch() ? entry.confirmed() : entry.durable();
             final Alert alert = entry.alert();
             peers.add(new Peer(
                     entry,
@@ -66,7 +68,7 @@ final class PeerSurvey implements AutoCloseable {
         if (entry.equals(source)) {
             return Relation.SOURCE;
         }
-        final boolean hasFollowed = entry.isStreaming() || entry.confirmed() > 0;
+        final boolean hasFollowed = entry.isStreaming() || entry.confirmed() > 0 || !entry.hasEpoch();
         return !state.role().isCopy() || (hasFollowed && !entry.isSource()) ? Relation.SINK : Relation.NONE;
     }
 

@@ -126,11 +126,7 @@ public record StreamStatus(
             long durable,
             Lag lag,
             boolean hasSeenEpoch,
-            String alert) {
-        public String lacks() {
-            return "";
-        }
-    }
+            String alert) {}
 
     /**
      * Reads the status. Any thread of any process.

@@ -80,6 +80,8 @@ final class Forger implements SessionHandler {
 
     @Override
     public void onEnd(final SessionException reason) {
-        failure = String.valueOf(reason == null ? null : reason.getMessage());
+        if (failure == null) {
+            failure = String.valueOf(reason == null ? null : reason.getMessage());
+        }
     }
 }

@@ -11,8 +11,8 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.StreamContent;
-import io.venation.journal.TakeOver;
 import io.venation.journal.internal.FrameLocation;
+import io.venation.journal.internal.Lineage;
 import io.venation.link.internal.ZstdCodec;
 import io.venation.message.internal.BlockWriter;
 import io.venation.message.internal.MessageEncoder;
@@ -153,9 +153,9 @@ final class MessageJournal implements AutoCloseable {
     }
 
     void rewind(final long sequence) throws IOException {
-        final long number = journal.rewind(
-                        sequence, new TakeOver(UUID.randomUUID(), journal.next(), SegmentHeader.NO_HEAD))
-                .messageNumber();
+        final Lineage later =
+                journal.control().state().lineage.withTakeOver(UUID.randomUUID(), journal.next(), SegmentHeader.NO_HEAD);
+        final long number = journal.rewind(sequence, later).messageNumber();
         end = new StreamEnd(sequence, number, number - 1, timeMs);
     }
 

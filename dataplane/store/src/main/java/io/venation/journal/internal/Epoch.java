@@ -27,7 +27,7 @@ public record Epoch(UUID id, UUID parent, long number, long sequence, Digest cha
         SWITCHOVER(1),
         /** A site has taken the stream over without the original. */
         TAKE_OVER(2),
-        /** An earlier release has recorded a take-over. Its parent is a guess. */
+        /** Only the history has recorded this take-over, as in release 0.1.1. Its parent is a guess. */
         OLD_TAKE_OVER(3),
         /** The original has replaced lost frames. */
         GAP(4);

@@ -54,7 +54,7 @@ public record Lineage(List<Epoch> epochs) {
         return new Lineage(Stream.concat(epochs.stream(), Stream.of(epoch)).toList());
     }
 
-    /** Adds the record of an earlier release, unless it is known. Its first message is unknown, so all count as changed. */
+    /** Adds a take-over of which only the history has a record, unless it is known. Its first message is unknown, so all count as changed. */
     public Lineage withTakeOver(final UUID id, final long sequence, final Digest chainHead) {
         return contains(id)
                 ? this

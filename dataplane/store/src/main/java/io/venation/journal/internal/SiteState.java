@@ -6,6 +6,7 @@ import io.venation.receipt.Suite;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,7 @@ public final class SiteState {
         }
     }
 
-    /** Number of the last write; 0 if the state is derived from the files of an earlier release. */
+    /** Number of the last write; 0 if the state is derived from the hints, and was never stored. */
     public long commit;
 
     /** Whether both files are known to have this state durably. It is not stored. */
@@ -65,7 +66,7 @@ public final class SiteState {
     /** The frames before this position were durable here. The control file usually knows a later one. */
     public ChainPosition end;
 
-    /** Whether the frames contain messages. It counts only if the control file is damaged, because an earlier release does not set it. */
+    /** Whether the frames contain messages. It counts only if the control file is damaged, because a full disk can have refused it. */
     public boolean hasMessages;
 
     /** While the frames around a gap are written again: the sequence after them. Otherwise 0. */
@@ -88,7 +89,7 @@ public final class SiteState {
     /** By the id of each former epoch, the oldest first. */
     public final SequencedMap<UUID, Departure> departures = new LinkedHashMap<>();
 
-    /** The entries of the file {@code history}. */
+    /** The entries of a {@code JournalHistory}, and their checksum. */
     public byte[] history = {};
 
     private SiteState() {}
@@ -116,6 +117,11 @@ public final class SiteState {
 
     public Epoch epoch() {
         return lineage.last();
+    }
+
+    /** Returns the end of {@link #history}, which is 0 without an entry. */
+    public long historyChecksum() {
+        return history.length == 0 ? 0 : ByteBuffer.wrap(history).getInt(history.length - Integer.BYTES);
     }
 
     /** Returns whether a writer may append. */

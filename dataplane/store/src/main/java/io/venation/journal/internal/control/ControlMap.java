@@ -51,8 +51,7 @@ public final class ControlMap implements AutoCloseable {
     public static final int MESSAGES_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.hasMessagesEncodingOffset();
     private static final int REWINDING_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.isRewindingEncodingOffset();
     private static final int GENERATION_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.generationEncodingOffset();
-    private static final int TAKE_OVERS_OFFSET =
-            POSITIONS_OFFSET + JournalControlEncoder.takeOverChangesEncodingOffset();
+    private static final int HISTORY_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.historyChecksumEncodingOffset();
     private static final int FILES_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.fileChangesEncodingOffset();
 
     private static final int STAMP_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.stampEncodingOffset();
@@ -121,7 +120,10 @@ public final class ControlMap implements AutoCloseable {
 
     /** Returns whether the hints agree with a state. */
     public boolean describes(final SiteState state) {
-        return stamp() == state.commit && roleHint() == roleHint(state) && firstHint() == state.first;
+        return stamp() == state.commit
+                && roleHint() == roleHint(state)
+                && firstHint() == state.first
+                && historyHint() == state.historyChecksum();
     }
 
     private static long roleHint(final SiteState state) {
@@ -132,6 +134,7 @@ public final class ControlMap implements AutoCloseable {
     public void describe(final SiteState state) {
         set(IS_COPY_OFFSET, roleHint(state));
         set(FIRST_OFFSET, state.first);
+        set(HISTORY_OFFSET, state.historyChecksum());
         stamp(state.commit);
     }
 
@@ -196,12 +199,9 @@ public final class ControlMap implements AutoCloseable {
         }
     }
 
-    public long takeOverChanges() {
-        return get(TAKE_OVERS_OFFSET);
-    }
-
-    public void onTakeOversChanged() {
-        set(TAKE_OVERS_OFFSET, takeOverChanges() + 1);
+    /** Returns the {@link SiteState#historyChecksum()} of the state that the hints describe. */
+    public long historyHint() {
+        return get(HISTORY_OFFSET);
     }
 
     /** Returns a number that changes after the writer has removed segments or frames that it will write anew. */
@@ -243,7 +243,7 @@ public final class ControlMap implements AutoCloseable {
         set(recentTimeOffset(sequence), timeNs);
     }
 
-    /** Returns the µs since the append of one of the last frames. It is exact only for the very last ones of this release. */
+    /** Returns the µs since the append of one of the last frames. It is exact only for the very last ones. */
     public long ageUs(final long sequence, final long nowMs, final long nowNs) {
         final long coarseUs = Math.clamp(nowMs - timeMs(sequence), 0, LONGEST_AGE_MS) * 1_000;
         final long exactUs = (nowNs - get(recentTimeOffset(sequence))) / 1_000;

@@ -8,12 +8,10 @@ import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
-import io.venation.journal.internal.control.ControlMap;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
-import io.venation.store.internal.SystemError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -30,8 +28,8 @@ import java.util.zip.CRC32C;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Lists the take-overs and forks of a journal. Its state contains them. The file {@value #NAME} has a copy for earlier releases, in two
- * equal halves with a checksum each. One thread.
+ * Lists the take-overs and forks of a journal. Its state contains them. Releases up to 0.3.0 have also written them to the file
+ * {@value #NAME}, in two equal halves with a checksum each. One thread.
  */
 public final class JournalHistory {
     public static final String NAME = "history";
@@ -63,10 +61,10 @@ public final class JournalHistory {
         return history;
     }
 
-    /** Reads the file, which is all that a journal of an earlier release has. A journal without one has an empty history. */
-    public static JournalHistory readFile(final Path directory) throws IOException {
+    /** Decodes the content of the file, which is all that a journal of release 0.1.1 has. For null, the history is empty. */
+    public static JournalHistory ofFile(final Path directory, final byte[] bytes) throws StoreException {
         final JournalHistory history = new JournalHistory();
-        if (!history.decodeFile(fileBytes(directory))) {
+        if (!history.decodeFile(bytes)) {
             throw new StoreException(
                     directory.resolve(NAME),
                     "is damaged. Restore it from a backup, or delete it to continue without the records of take-overs and rewinds");
@@ -74,14 +72,15 @@ public final class JournalHistory {
         return history;
     }
 
-    /** Does the same, but returns an empty history if the file is damaged. */
-    static JournalHistory readIntactFile(final Path directory) throws IOException {
+    /** Decodes the content of the file, or null. Returns an empty history if it is damaged. */
+    static JournalHistory ofIntactFile(final byte[] bytes) {
         final JournalHistory history = new JournalHistory();
-        history.decodeFile(fileBytes(directory));
+        history.decodeFile(bytes);
         return history;
     }
 
-    private static byte[] fileBytes(final Path directory) throws IOException {
+    /** Returns the content of the file, or null if there is none. */
+    public static byte[] readFile(final Path directory) throws IOException {
         try (FileChannel file = StoreFiles.open(directory.resolve(NAME), StandardOpenOption.READ)) {
             final byte[] bytes = new byte[(int) Math.min(file.size(), FILE_LIMIT)];
             StoreFiles.read(file, ByteBuffer.wrap(bytes), 0);
@@ -141,31 +140,6 @@ public final class JournalHistory {
         return half;
     }
 
-    private byte[] file() {
-        final byte[] half = encode();
-        return entries.isEmpty()
-                ? null
-                : ByteBuffer.allocate(2 * half.length).put(half).put(half).array();
-    }
-
-    boolean isMirrored(final Path directory) throws IOException {
-        return entries.isEmpty() || Arrays.equals(file(), fileBytes(directory));
-    }
-
-    /** Replaces the file if it differs. On a full disk, a later call does that. */
-    void mirror(final Path directory, final ControlMap control, final StoreFiles files) throws IOException {
-        try {
-            if (!isMirrored(directory)) {
-                files.replace(directory.resolve(NAME), ByteBuffer.wrap(file()));
-                control.onTakeOversChanged();
-            }
-        } catch (final IOException e) {
-            if (!SystemError.isDiskFull(e)) {
-                throw e;
-            }
-        }
-    }
-
     private static int checksum(final byte[] bytes, final int length) {
         final CRC32C crc = new CRC32C();
         crc.update(bytes, 0, length);
@@ -202,7 +176,7 @@ public final class JournalHistory {
     }
 
     /** Returns whether the journal follows a take-over, or has followed it before a rewind. */
-    public boolean hasFollowed(final UUID takeOverId) {
+    boolean hasFollowed(final UUID takeOverId) {
         return entries.stream().anyMatch(entry -> entry.id.equals(takeOverId));
     }
 

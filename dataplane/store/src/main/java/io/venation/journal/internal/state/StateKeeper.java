@@ -6,9 +6,11 @@ import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.control.ControlMap;
+import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
 import io.venation.store.internal.SystemError;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -16,16 +18,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Loads and changes the {@link SiteState} of a journal, and copies it to the hints that earlier releases use: the control file and
- * {@code history}.
+ * Loads and changes the {@link SiteState} of a journal, and copies it to the hints in the control file.
  *
- * <p>The control file has a <i>stamp</i>, the commit of the state that its hints describe. If the stamp is current and a hint differs in
- * the way in which an earlier release changes it, the state takes that change. Other differences are damage. Without a state that is as
- * new as the stamp, the hints are all that is known. Any thread.
+ * <p>The control file has a <i>stamp</i>, the commit of the state that its hints describe. Without a state that is as new as the stamp, the
+ * hints are all that is known. Releases before 0.2.0 have written only the hints and the file {@code history}. The next change of the state
+ * stores their values, and deletes that file. Any thread.
  */
 public final class StateKeeper {
-    /** A state, and the hints that the control file had before it was read. */
-    private record Loaded(SiteState state, long stamp, long takeOverChanges, long role) {}
+    /** A state, and the stamp that the control file had before it was read. */
+    private record Loaded(SiteState state, long stamp) {}
 
     /** Lists the first sequences of the segments, in ascending order. */
     @FunctionalInterface
@@ -53,15 +54,10 @@ public final class StateKeeper {
         this.segmentFiles = segmentFiles;
     }
 
-    /** Returns the state. Reads the files only if a hint has changed, and otherwise allocates nothing. */
+    /** Returns the state. Reads the files only if the stamp has changed, and otherwise allocates nothing. */
     public SiteState current() {
         final Loaded last = loaded;
-        if (last.stamp == control.stamp()
-                && last.takeOverChanges == control.takeOverChanges()
-                && last.role == control.roleHint()) {
-            return last.state;
-        }
-        return tryReload();
+        return last.stamp == control.stamp() ? last.state : tryReload();
     }
 
     private SiteState tryReload() {
@@ -85,22 +81,23 @@ public final class StateKeeper {
         return Math.max(control.written.sequence(), control.durable.sequence()) > header.firstSequence();
     }
 
-    /** With a current stamp the hint counts, because an earlier release sets only the hint. */
+    /** With a current stamp the hint counts, because a full disk can have refused the state. */
     private boolean needsContent(final SiteState state) {
         return state.hasMessages && control.stamp() != state.commit;
     }
 
     public synchronized SiteState reload() throws IOException {
         final long stamp = control.stamp();
-        final long changes = control.takeOverChanges();
-        final long role = control.roleHint();
         final boolean hasFrames = hasFrames();
-        loaded = new Loaded(load(stamp, role), stamp, changes, role);
+        loaded = new Loaded(load(stamp), stamp);
         knowsContent = hasFrames;
         return loaded.state;
     }
 
-    private SiteState load(final long stamp, final long role) throws IOException {
+    private SiteState load(final long stamp) throws IOException {
+        // both before the state, because another process changes them after it
+        final long role = control.roleHint();
+        final byte[] historyFile = JournalHistory.readFile(directory);
         SiteState state = StateFiles.read(directory);
         if (state != null && !state.header.streamId().equals(header.streamId())) {
             state = null;
@@ -110,16 +107,26 @@ public final class StateKeeper {
             state = SiteState.read(Fields.decoder(Fields.encode(known::write)), known.commit);
         }
         if (state == null || state.commit < stamp) {
-            return derive(stamp);
+            return derive(stamp, historyFile == null ? history(stamp, state) : JournalHistory.ofFile(directory, historyFile));
         }
         state.isSettled &= state.commit == stamp;
-        takeChanges(state, state.commit == stamp, role);
+        convert(state, JournalHistory.ofIntactFile(historyFile), state.commit == stamp && role == ControlMap.ALL_BITS);
         return state;
     }
 
+    /** Returns the history of an older state, or an empty one for null. Throws if the hints describe another one. */
+    private JournalHistory history(final long stamp, final SiteState older) throws StoreException {
+        if (stamp > 0 && control.historyHint() != (older == null ? 0 : older.historyChecksum())) {
+            throw new StoreException(
+                    directory,
+                    "its files state-0 and state-1 are both damaged or too old, so its epochs are lost. Copy the stream from another site"
+                            + " into a new directory. If no site has it, delete the file control to continue without these epochs");
+        }
+        return JournalHistory.of(older == null ? new SiteState(header, false) : older);
+    }
+
     /** Returns the state that the hints describe. */
-    private SiteState derive(final long stamp) throws IOException {
-        final JournalHistory history = JournalHistory.readFile(directory);
+    private SiteState derive(final long stamp, final JournalHistory history) throws IOException {
         final SiteState state = new SiteState(header, control.hintsCopy());
         state.commit = stamp;
         state.history = history.encode();
@@ -141,15 +148,13 @@ public final class StateKeeper {
         return state;
     }
 
-    /** Takes the take-overs and rewinds that a process of an earlier release has made. */
-    private void takeChanges(final SiteState state, final boolean isStamped, final long role) throws IOException {
+    /** Adds the take-overs and rewinds that a release before 0.2.0 has made since the last write of the state. */
+    private void convert(final SiteState state, final JournalHistory hinted, final boolean hasFollowed) {
         final JournalHistory own = JournalHistory.of(state);
-        final JournalHistory hinted = JournalHistory.readIntactFile(directory);
         final List<JournalHistory.Entry> takeOvers = hinted.takeOvers().stream()
                 .filter(takeOver -> !own.hasFollowed(takeOver.id()))
                 .toList();
         final boolean isRewound = hinted.generation() > own.generation();
-        final boolean hasFollowed = isStamped && state.role().leads() && role == ControlMap.ALL_BITS;
         if (isRewound) {
             state.end = hinted.lastFork();
         }
@@ -165,7 +170,7 @@ public final class StateKeeper {
                 state.apply(new Role.Follow());
             }
             state.isSettled = false;
-        } else if (hasFollowed) {
+        } else if (hasFollowed && state.role().leads()) {
             state.apply(new Role.Follow());
             state.isSettled = false;
         }
@@ -178,7 +183,7 @@ public final class StateKeeper {
     }
 
     private synchronized SiteState store(final Consumer<SiteState> change, final StoreFiles files) throws IOException {
-        final SiteState state = load(control.stamp(), control.roleHint());
+        final SiteState state = load(control.stamp());
         final byte[] before = Fields.encode(state::write);
         state.first = votedFirst(state.first);
         if (needsContent(state)) {
@@ -192,8 +197,8 @@ public final class StateKeeper {
             state.isSettled = true;
         }
         control.describe(state);
-        loaded = new Loaded(state, state.commit, control.takeOverChanges(), control.roleHint());
-        JournalHistory.of(state).mirror(directory, control, files);
+        loaded = new Loaded(state, state.commit);
+        Files.deleteIfExists(directory.resolve(JournalHistory.NAME));
         return state;
     }
 
@@ -208,15 +213,12 @@ public final class StateKeeper {
         }
     }
 
-    /** Repairs the files of the state and its hints. Returns the state from before that. */
-    public SiteState repair() throws IOException {
+    /** Repairs the files of the state and its hints. */
+    public void repair() throws IOException {
         final SiteState state = reload();
-        if (!state.isSettled
-                || !control.describes(state)
-                || !JournalHistory.of(state).isMirrored(directory)) {
+        if (!state.isSettled || !control.describes(state)) {
             tryUpdate(_ -> {}, StoreFiles.PLAIN);
         }
-        return state;
     }
 
     public long generation() {
@@ -232,12 +234,12 @@ public final class StateKeeper {
         return hint == stored || (hint == confirmedFirst && hint > stored) ? hint : votedFirst(stored);
     }
 
-    /** Chooses the first frame by two of three votes: an earlier release sets only the hint, and damage can remove a segment. */
+    /** Chooses the first frame by two of three votes: on a full disk only the hint is set, and damage can remove a segment. */
     private long votedFirst(final long stored) {
         final long hint = control.firstHint();
         try {
             final long[] segments = hint == stored ? new long[0] : segmentFiles.list();
-            // An earlier release raises the hint by one segment at a time, before it deletes that segment.
+            // The retention raises the hint by one segment at a time, before it deletes that segment.
             if (segments.length == 0
                     || hint > segments[Math.min(1, segments.length - 1)]
                     || hint != current().header.segmentOf(hint)) {

@@ -65,7 +65,7 @@ final class SinkCounters implements AutoCloseable {
     }
 
     private static void add(final long[] values, final SourceStream stream, final PeerStatus site) throws IOException {
-        final long durable = site.durable();
+        final long durable = site.isSource() ? site.durable() : site.confirmed();
         values[0] += durable;
         values[1] += Math.max(0, stream.control.written() - durable);
         values[2] =

@@ -95,19 +95,7 @@ final class Operator {
         if (host.holdings.reign == null || host.holdings.isOriginal()) {
             return;
         }
-        if (world.hasService || world.chance(30)) {
-            promote(host, !world.hasService || world.chance(world.arbiter == null ? 40 : 5));
-            return;
-        }
-        host.stop(SinkProgram.class);
-        world.roles.allowEpoch(host);
-        if (!host.isLocked()) {
-            Command.run(
-                    world,
-                    host,
-                    "take-over",
-                    process -> FrameJournal.takeOver(process.directory, world.kernels, process.env.epochClock()));
-        }
+        promote(host, !world.hasService || world.chance(world.arbiter == null ? 40 : 5));
     }
 
     void promote(final Host host, final boolean isForced) {
@@ -205,7 +193,6 @@ final class Operator {
                 world.trace("only read-only sites still have the stream, so they get the permission");
                 world.hosts.forEach(host -> host.isDrilled = false);
             }
-
         } else if (original.advises("promote --force` there")
                 && world.roles.isRolledBack()
                 && world.hosts.stream().anyMatch(host -> !host.isDrilled && host.advises("has another history"))) {

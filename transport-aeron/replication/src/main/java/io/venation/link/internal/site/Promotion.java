@@ -70,7 +70,7 @@ public final class Promotion implements AutoCloseable {
 
     private boolean needsService;
     private StoreLock lock;
-    /** What the journal lacked at the start. A service of release 0.2.0 records no outcome. */
+    /** What the journal lacked at the start. */
     private final String missing;
 
     /** The site that this copy has last followed, or null. */

@@ -250,7 +250,7 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
                 }
                 for (final PeerStatus sink : sinks) {
                     if (includesAbsent || streams.get(i).streamsTo(sink)) {
-                        frameCount += Math.clamp(ends[i] - (sink.isSource() ? ends[i] : sink.durable()), 0, ends[i]);
+                        frameCount += Math.clamp(ends[i] - (sink.isSource() ? ends[i] : sink.confirmed()), 0, ends[i]);
                     }
                 }
             }

@@ -241,7 +241,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.sink.Failback",
                         "relation(",
                         code -> code.getstatic(relation, "NEWER", relation).areturn())
-                .assertFound(106, "goes back");
+                .assertFound(137, "goes back");
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.venation.cli.internal.command.link;
 import io.aeron.Image;
 import io.venation.cli.internal.text.Amount;
 import io.venation.journal.JournalControl;
-import io.venation.journal.TakeOver;
+import io.venation.journal.internal.state.JournalHistory;
 import io.venation.link.internal.write.SessionMark;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
@@ -47,11 +47,12 @@ final class SessionFile implements AutoCloseable {
         path = directory.resolve(NAME);
         try (JournalControl control = JournalControl.open(directory)) {
             generation = control.generation();
+            final List<JournalHistory.Entry> takeOvers =
+                    JournalHistory.of(control.state()).takeOvers();
+            takeOver = takeOvers.isEmpty()
+                    ? SessionMark.NO_TAKE_OVER
+                    : takeOvers.getLast().id();
         }
-        final List<TakeOver> takeOvers = TakeOver.list(directory);
-        takeOver = takeOvers.isEmpty()
-                ? SessionMark.NO_TAKE_OVER
-                : takeOvers.getLast().id();
         isNew = !Files.exists(path);
         if (isNew) {
             final ByteBuffer empty = ByteBuffer.allocate(RESERVED_COUNT * SessionMark.LENGTH);

@@ -12,7 +12,6 @@ import io.venation.cli.internal.text.StatusJson;
 import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.SegmentHeader;
-import io.venation.journal.TakeOver;
 import io.venation.journal.internal.FrameLocation;
 import io.venation.metrics.Metric;
 import io.venation.transfer.Turns;
@@ -255,7 +254,8 @@ final class LinkMessagesCommandTest {
         out(write, "b\n");
         Turns.until(() -> out.toString(ISO_8859_1).equals("a\nb\n"));
         try (FrameJournal journal = FrameJournal.open(directory, Kernels.select(), SystemEpochClock.INSTANCE, true)) {
-            journal.rewind(1, new TakeOver(UUID.randomUUID(), 2, SegmentHeader.NO_HEAD));
+            journal.rewind(
+                    1, journal.control().state().lineage.withTakeOver(UUID.randomUUID(), 2, SegmentHeader.NO_HEAD));
         }
         final String problem = "from 1 to 1, which a rewind has moved to";
         assertEnds(1, problem, new CommandRun(read.get(), out.toByteArray(), err.toString(ISO_8859_1)));
