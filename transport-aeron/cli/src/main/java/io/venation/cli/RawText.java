@@ -3,22 +3,16 @@ package io.venation.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /**
  * Carries stored bytes, such as the names in a file tree, through text to the output without loss. Bytes are decoded as
  * UTF-8. Each invalid byte 80..FF becomes a character U+DC80..U+DCFF, as in Python's PEP 383. Any thread.
  */
 public final class RawText {
-    private static final Path WORKING_DIRECTORY_LINK = Path.of("/proc/self/cwd");
-
     private RawText() {}
 
     /**
@@ -70,49 +64,6 @@ public final class RawText {
      */
     public static String wellFormed(final String text) {
         return new String(encode(text), UTF_8);
-    }
-
-    /**
-     * Checks whether text consists of valid UTF-8 only.
-     *
-     * @param text from {@link #decode}, or any text.
-     * @return true if {@link #wellFormed} would not change the text.
-     */
-    public static boolean isWellFormed(final String text) {
-        return text.codePoints().noneMatch(RawText::isByte);
-    }
-
-    /**
-     * Converts a name to a path with exactly the same bytes, in every locale.
-     *
-     * @param name an absolute or relative name.
-     * @return the path. It is absolute if the name is not plain ASCII.
-     * @throws java.nio.file.InvalidPathException if the name contains a NUL.
-     */
-    public static Path path(final String name) {
-        if (name.chars().allMatch(c -> c < 0x80) || !Files.exists(WORKING_DIRECTORY_LINK)) {
-            return Path.of(name);
-        }
-        final StringBuilder uri = new StringBuilder("file://");
-        if (!name.startsWith("/")) {
-            uri.append(workingDirectory().toUri().getRawPath());
-        }
-        for (final byte b : encode(name)) {
-            if (b == '/') {
-                uri.append('/');
-            } else {
-                uri.append('%').append(Character.forDigit(b >> 4 & 15, 16)).append(Character.forDigit(b & 15, 16));
-            }
-        }
-        return Path.of(URI.create(uri.toString()));
-    }
-
-    private static Path workingDirectory() {
-        try {
-            return WORKING_DIRECTORY_LINK.toRealPath();
-        } catch (final IOException e) {
-            throw new CommandFailure("the working directory no longer exists. Change to another directory", e);
-        }
     }
 
     private static boolean isByte(final int codePoint) {
