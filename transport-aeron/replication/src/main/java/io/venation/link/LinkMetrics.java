@@ -1,5 +1,7 @@
 package io.venation.link;
 
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.Labels;
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
@@ -13,7 +15,6 @@ import io.venation.metrics.Metric;
 import io.venation.metrics.Metrics;
 import io.venation.metrics.Samples;
 import java.io.IOException;
-import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -62,22 +63,14 @@ public record LinkMetrics(Path directory) implements Metrics.Source {
     /** Adds a histogram, unless it is empty. The limit on each count keeps a damaged one from overflowing the total. */
     private static void addTiming(
             final Samples samples, final Metric metric, final JournalControl control, final Timing timing) {
-        final Samples histogram = new Samples();
-        long count = 0;
+        final ClassicHistogramBuckets.Builder builder = ClassicHistogramBuckets.builder();
         for (final int limitUs : Timing.LIMITS_US) {
-            count += Math.min(control.count(timing, limitUs), COUNT_LIMIT);
-            histogram.add(
-                    metric,
-                    Map.of(
-                            Samples.LIMIT,
-                            BigDecimal.valueOf(limitUs, 6).stripTrailingZeros().toPlainString()),
-                    (double) count);
+            builder.bucket(limitUs / 1e6, Math.min(control.count(timing, limitUs), COUNT_LIMIT));
         }
-        count += Math.min(control.count(timing, Long.MAX_VALUE), COUNT_LIMIT);
-        histogram.add(metric, Map.of(Samples.LIMIT, "+Inf"), (double) count);
-        histogram.add(metric, control.sumUs(timing) / 1e6);
-        if (count > 0) {
-            samples.addAll(histogram);
+        builder.bucket(Double.POSITIVE_INFINITY, Math.min(control.count(timing, Long.MAX_VALUE), COUNT_LIMIT));
+        final ClassicHistogramBuckets buckets = builder.build();
+        if (buckets.stream().anyMatch(bucket -> bucket.getCount() > 0)) {
+            samples.setHistogram(metric, Labels.EMPTY, buckets, control.sumUs(timing) / 1e6);
         }
     }
 

@@ -1,6 +1,9 @@
 package io.venation.metrics;
 
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Defines each metric. A name that ends with {@code _total} belongs to a counter, which never falls while its process runs. */
 public enum Metric {
@@ -100,6 +103,8 @@ public enum Metric {
     }
 
     private static final String COUNTER_ENDING = "_TOTAL";
+    private static final Map<String, Metric> BY_FAMILY =
+            Stream.of(values()).collect(Collectors.toMap(Metric::family, metric -> metric));
 
     private final String title;
     private final String help;
@@ -112,6 +117,15 @@ public enum Metric {
     /** Returns the name in all exports, for example {@code venation_sent_frames_total}. */
     public String exportedName() {
         return "venation_" + name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the name in the model of Prometheus, which appends the ending of a counter itself. */
+    String family() {
+        return exportedName().replaceFirst("_total$", "");
+    }
+
+    static Metric ofFamily(final String family) {
+        return BY_FAMILY.get(family);
     }
 
     /** Returns a few words for a table or a chart. */
@@ -129,7 +143,7 @@ public enum Metric {
         return name().endsWith(COUNTER_ENDING);
     }
 
-    /** Returns whether the values are the counts of buckets, with the label {@link Samples#LIMIT}, and their sum, without that label. */
+    /** Returns true for a histogram. */
     public boolean isHistogram() {
         return this == LINK_FSYNC_SECONDS || this == LINK_COMMIT_SECONDS;
     }
