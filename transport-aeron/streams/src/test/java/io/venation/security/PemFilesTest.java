@@ -1,0 +1,58 @@
+package io.venation.security;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.venation.security.internal.PemFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class PemFilesTest {
+    private Path file;
+    private String certificate;
+    private String key;
+
+    private static String block(final String label, final byte[] content) {
+        return "-----BEGIN " + label + "-----\r\n" + Base64.getMimeEncoder().encodeToString(content) + "\r\n-----END "
+                + label + "-----";
+    }
+
+    @BeforeEach
+    void makeKey(@TempDir final Path folder) throws Exception {
+        final NodeKey node = NodeKey.generate();
+        file = folder.resolve("server.pem");
+        certificate = block("CERTIFICATE", node.certificates()[0].getEncoded());
+        key = block("PRIVATE KEY", node.privateKey().getEncoded());
+    }
+
+    private void assertRefused(final String cause) {
+        final String message = assertThrows(IOException.class, () -> PemFiles.serverContext(file, file))
+                .getMessage();
+        assertTrue(message.startsWith(file + ": " + cause), message);
+    }
+
+    @Test
+    void shouldReadFilesThatWereJoinedWithoutALineEnd() throws IOException {
+        Files.writeString(file, "Bag Attributes\n" + certificate + key, StandardCharsets.UTF_16);
+        assertEquals("TLS", PemFiles.serverContext(file, file).getProtocol());
+    }
+
+    @Test
+    void shouldNameTheFileAndItsDefect() throws IOException {
+        Files.writeString(file, key + certificate.substring(0, 200));
+        assertRefused("is not valid PEM");
+        Files.writeString(file, key + certificate.replace("\nM", "\n?"));
+        assertRefused("is not valid PEM");
+        Files.writeString(file, key + block("CERTIFICATE", new byte[9]));
+        assertRefused("certificate 1 is malformed");
+        Files.writeString(file, key + certificate, StandardCharsets.UTF_16LE);
+        assertRefused("line 1: is not text in UTF-8");
+    }
+}
