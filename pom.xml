@@ -29,6 +29,7 @@
     <module>tuning</module>
     <module>transport-aeron/streams</module>
     <module>transport-aeron/replication</module>
+    <module>transport-aeron/simulator</module>
     <module>transport-aeron/node</module>
     <module>transport-aeron/kafka</module>
     <module>transport-aeron/cli</module>

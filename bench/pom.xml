@@ -22,6 +22,27 @@
       <groupId>io.venation</groupId>
       <artifactId>transport-aeron</artifactId>
     </dependency>
+    <!-- without the nested modules, whose classes transport-aeron has -->
+    <dependency>
+      <groupId>io.venation</groupId>
+      <artifactId>transport-aeron-cli</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.venation</groupId>
+      <artifactId>transport-aeron-simulator</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- the libraries of the venation command -->
     <dependency>
       <groupId>info.picocli</groupId>

@@ -9,7 +9,7 @@
     <version>0.4.0</version>
   </parent>
   <artifactId>transport-aeron</artifactId>
-  <description>The modules streams, replication, node, kafka and cli in one jar, and the packages of the venation command</description>
+  <description>The modules streams, replication, node and kafka in one jar, and the packages of the venation command</description>
 
   <properties>
     <module.name>io.venation.transport</module.name>
@@ -85,11 +85,24 @@
       <artifactId>chronicle-bytes</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- only for the order of the build -->
+    <!-- The command has these two jars beside ours. They also order the build after the nested modules. -->
     <dependency>
       <groupId>io.venation</groupId>
       <artifactId>transport-aeron-cli</artifactId>
-      <scope>provided</scope>
+      <scope>runtime</scope>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.venation</groupId>
+      <artifactId>transport-aeron-simulator</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -212,7 +225,6 @@
                   <fileset dir="replication/target/classes"/>
                   <fileset dir="node/target/classes"/>
                   <fileset dir="kafka/target/classes"/>
-                  <fileset dir="cli/target/classes"/>
                 </sync>
                 <!-- Surefire would run what a build of 0.1.0 has left -->
                 <delete dir="${project.build.testOutputDirectory}"/>
@@ -241,7 +253,6 @@
                 <source>node/src/main/java</source>
                 <source>node/target/generated-sources/sbe</source>
                 <source>kafka/src/main/java</source>
-                <source>cli/src/main/java</source>
               </sources>
             </configuration>
           </execution>

@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>dataplane-protocols</artifactId>
-  <description>The overlay, ledgers, Byzantine consensus, the store of a network, and their simulator</description>
+  <description>The overlay, ledgers, Byzantine consensus and the store of a network</description>
 
   <properties>
     <module.name>io.venation.dataplane.protocols</module.name>

@@ -17,7 +17,7 @@
     <test.module.options>${test.transport.options}</test.module.options>
     <test.order>reversealphabetical</test.order>
     <test.processes>${test.transport.processes}</test.processes>
-    <!-- the Javadoc of io.venation:transport-aeron includes this module -->
+    <!-- a program, not a library -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
@@ -29,6 +29,10 @@
     <dependency>
       <groupId>io.venation</groupId>
       <artifactId>transport-aeron-kafka</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.venation</groupId>
+      <artifactId>transport-aeron-simulator</artifactId>
     </dependency>
     <!-- only for link run with Kafka clients -->
     <dependency>

@@ -90,6 +90,11 @@
         <artifactId>transport-aeron-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.venation</groupId>
+        <artifactId>transport-aeron-simulator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <!-- off-heap buffers, ring buffers, agents and idle strategies -->
       <dependency>
         <groupId>org.agrona</groupId>

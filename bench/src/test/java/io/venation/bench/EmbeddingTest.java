@@ -131,8 +131,7 @@ class EmbeddingTest {
                         io.venation.ledger.OrderedMap protocols,
                         io.venation.aeron.LatticePlane streams,
                         io.venation.log.Site replication,
-                        io.venation.host.VenationNode node,
-                        io.venation.cli.VenationCommand cli) {}
+                        io.venation.host.VenationNode node) {}
                 """);
         final StringWriter output = new StringWriter();
         final PrintWriter out = new PrintWriter(output);
@@ -156,7 +155,7 @@ class EmbeddingTest {
                 .toList());
         assertTrue(modules.removeAll(List.of(jar("dataplane"), jar("transport-aeron"))), modules::toString);
         Stream.of("core", "store", "protocols").forEach(name -> modules.add(jar("dataplane/" + name)));
-        Stream.of("streams", "replication", "node", "cli").forEach(name -> modules.add(jar("transport-aeron/" + name)));
+        Stream.of("streams", "replication", "node").forEach(name -> modules.add(jar("transport-aeron/" + name)));
         return modules;
     }
 

@@ -1,5 +1,7 @@
-package io.venation.ledger;
+package io.venation.sim;
 
+import io.venation.ledger.OrderedMap;
+import io.venation.ledger.StateMachine;
 import io.venation.receipt.Digest;
 import io.venation.store.FrameStore;
 import java.nio.ByteBuffer;
