@@ -83,6 +83,7 @@
             <configuration>
               <sources>
                 <source>../core/src/test/fixtures</source>
+                <source>src/test/fixtures</source>
               </sources>
             </configuration>
           </execution>

@@ -144,6 +144,7 @@
             <phase>generate-test-sources</phase>
             <configuration>
               <sources>
+                <source>../../dataplane/store/src/test/fixtures</source>
                 <source>../streams/src/test/fixtures</source>
                 <source>../replication/src/test/fixtures</source>
                 <source>../node/src/test/fixtures</source>

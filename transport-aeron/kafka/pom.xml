@@ -59,6 +59,7 @@
             <phase>generate-test-sources</phase>
             <configuration>
               <sources>
+                <source>../../dataplane/store/src/test/fixtures</source>
                 <source>../streams/src/test/fixtures</source>
                 <source>src/test/fixtures</source>
               </sources>
