@@ -19,10 +19,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -98,7 +96,7 @@ public final class DoctorCommand implements VenationCommand {
         final List<Finding> findings = server == null ? checkHost() : checkPath();
         final Console console = Console.of(spec);
         if (json) {
-            console.line(Json.of(findings.stream().map(DoctorCommand::fields).toList()));
+            console.line(Json.of(findings));
         } else {
             (script ? script(findings) : text(findings)).forEach(console::line);
         }
@@ -247,17 +245,5 @@ public final class DoctorCommand implements VenationCommand {
             }
         }
         return lines;
-    }
-
-    private static Map<String, Object> fields(final Finding finding) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("check", finding.check());
-        fields.put("severity", severity(finding));
-        fields.put("evidence", finding.evidence());
-        fields.put("advice", finding.advice());
-        fields.put("command", finding.command());
-        fields.put("status", finding.severity() == Severity.OK ? "ok" : "warn"); // deprecated
-        fields.put("finding", finding.evidence()); // deprecated
-        return fields;
     }
 }

@@ -27,7 +27,6 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -248,19 +247,15 @@ public final class InspectCommand implements VenationCommand {
     }
 
     private void print(final InspectedRecord inspected) {
-        Terminal.exactLine(console, json ? Json.of(inspected.json()) : inspected.text());
+        Terminal.exactLine(console, json ? inspected.json() : inspected.text());
         count(inspected.isGood(), "record " + inspected.number() + ": " + inspected.verdict());
     }
 
     private void printCutOff(final long number, final long offset, final int present, final int length) {
         final String verdict = "cut off, " + present + " of " + length + " bytes";
         if (json) {
-            final Map<String, Object> object = new LinkedHashMap<>();
-            object.put("record", number);
-            object.put("offset", offset);
-            object.put("ok", false);
-            object.put("reason", verdict);
-            console.line(Json.of(object));
+            record CutOff(long record, long offset, boolean isOk, String reason) {}
+            console.line(Json.of(new CutOff(number, offset, false, verdict)));
         } else {
             console.line("record " + number + " at byte " + offset + ": " + verdict);
         }

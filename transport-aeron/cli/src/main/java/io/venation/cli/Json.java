@@ -7,6 +7,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -25,7 +26,7 @@ public final class Json {
 
     private Json() {}
 
-    /** Gives a component a field name that Java does not allow. */
+    /** Gives a component a field name that these rules cannot produce. */
     @Retention(RetentionPolicy.RUNTIME)
     @Target(ElementType.RECORD_COMPONENT)
     public @interface Name {
@@ -37,7 +38,10 @@ public final class Json {
         String value();
     }
 
-    /** Writes the fields of a record or a map in place of the component, and none for null. Parsing leaves it null. */
+    /**
+     * Writes the fields of a record, of a map or of a list of these in place of the component. Parsing does not collect
+     * these fields again.
+     */
     @Retention(RetentionPolicy.RUNTIME)
     @Target(ElementType.RECORD_COMPONENT)
     public @interface Inline {}
@@ -55,6 +59,17 @@ public final class Json {
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /**
+     * Formats the fields of several values as one object.
+     *
+     * @param parts records and maps whose fields have different names. Null adds no field.
+     * @return one line without a line end.
+     */
+    public static String merged(final Object... parts) {
+        record Merged(@Inline List<Object> parts) {}
+        return of(new Merged(Arrays.asList(parts)));
     }
 
     /**

@@ -113,22 +113,26 @@ final class JsonRecords extends JacksonJrExtension {
 
         private static void writeFields(final JSONWriter writer, final JsonGenerator out, final Object object)
                 throws IOException {
-            if (object instanceof final Map<?, ?> map) {
-                for (final Map.Entry<?, ?> entry : map.entrySet()) {
+            if (object instanceof final Record record) {
+                for (final Field field : FIELDS.get(record.getClass())) {
+                    final Object value = field.property.getValueFor(record);
+                    if (field.isInline) {
+                        writeFields(writer, out, value);
+                    } else if (value != null) {
+                        out.writeFieldName(field.property.name);
+                        writer.writeValue(value);
+                    }
+                }
+            } else if (object instanceof final List<?> parts) {
+                for (final Object part : parts) {
+                    writeFields(writer, out, part);
+                }
+            } else if (object != null) {
+                for (final Map.Entry<?, ?> entry : ((Map<?, ?>) object).entrySet()) {
                     if (entry.getValue() != null) {
                         out.writeFieldName(entry.getKey().toString());
                         writer.writeValue(entry.getValue());
                     }
-                }
-                return;
-            }
-            for (final Field field : FIELDS.get(object.getClass())) {
-                final Object value = field.property.getValueFor(object);
-                if (value != null && field.isInline) {
-                    writeFields(writer, out, value);
-                } else if (value != null) {
-                    out.writeFieldName(field.property.name);
-                    writer.writeValue(value);
                 }
             }
         }

@@ -17,7 +17,6 @@ import io.venation.sim.Fault;
 import io.venation.sim.Scenario;
 import io.venation.sim.Simulation;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -150,9 +149,10 @@ public final class SimCommand implements VenationCommand {
             describe(name, failed.get(), json).forEach(console::line);
             return VenationMain.EXIT_FAILURE;
         }
+        record Passed(boolean isOk, long runs, long messages) {}
         console.line(
                 json
-                        ? Json.of(fields(messages))
+                        ? Json.of(new Passed(true, messages.getCount(), messages.getSum()))
                         : "%,d run%s with %,d messages, no failure"
                                 .formatted(
                                         messages.getCount(), messages.getCount() == 1 ? "" : "s", messages.getSum()));
@@ -177,14 +177,6 @@ public final class SimCommand implements VenationCommand {
                 () -> simulation.reduce(result).faults());
     }
 
-    private static Map<String, Object> fields(final LongSummaryStatistics messages) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("ok", true);
-        fields.put("runs", messages.getCount());
-        fields.put("messages", messages.getSum());
-        return fields;
-    }
-
     /** Returns the lines about a run that has failed, and the one with the fewest faults that still fails. */
     static List<String> describe(
             final String scenario,
@@ -198,12 +190,9 @@ public final class SimCommand implements VenationCommand {
     private static List<String> describe(final String scenario, final Run result, final boolean asJson) {
         final Set<? extends Enum<?>> faults = result.neededFaults().get();
         if (asJson) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("ok", false);
-            fields.put("seed", result.seed());
-            fields.put("failure", result.failure());
-            fields.put("faults", faults.stream().map(Enum::name).toList());
-            return List.of(Json.of(fields));
+            record Failed(boolean isOk, long seed, String failure, List<String> faults) {}
+            final List<String> names = faults.stream().map(Enum::name).toList();
+            return List.of(Json.of(new Failed(false, result.seed(), result.failure(), names)));
         }
         return List.of(
                 "seed " + result.seed() + " fails " + result.failure(),

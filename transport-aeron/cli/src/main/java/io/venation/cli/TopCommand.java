@@ -2,7 +2,6 @@ package io.venation.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.internal.http.PageServer;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.process.Signals;
@@ -95,7 +94,7 @@ public final class TopCommand implements VenationCommand {
 
     private static TopScreen.Status parse(final HostPort address, final String text) {
         try {
-            return TopScreen.Status.of(JSON.std.mapFrom(text));
+            return TopScreen.Status.of(text);
         } catch (final IOException | RuntimeException e) {
             throw noPage(address, "the answer is not a status", e);
         }

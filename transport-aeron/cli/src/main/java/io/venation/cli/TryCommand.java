@@ -24,7 +24,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -297,6 +296,9 @@ public final class TryCommand implements VenationCommand {
         }
     }
 
+    /** Contains the first fields of the JSON of each trial. */
+    private record Outcome(boolean isOk, long seed) {}
+
     private int tryLink(final Console console) throws IOException {
         final int count = nodeCount == null ? 2 : nodeCount;
         require(count == 2 || count == 3, "--nodes=" + count + ": must be 2 to 3");
@@ -309,14 +311,11 @@ public final class TryCommand implements VenationCommand {
                 ? null
                 : new TriedArbiter(login.failover(arbiter, 1, Duration.ofSeconds(3)), login.arguments());
         try (LinkTrial trial = new LinkTrial(console, count, port, json, etcd)) {
-            final Map<String, Object> speed =
-                    faultCount == null && seconds == null && arbiter == null ? measure(console) : Map.of();
+            final Record speed = faultCount == null && seconds == null && arbiter == null ? measure(console) : null;
             final LinkTrial.Audit audit =
                     trial.run(chosenSeed, faultCount, seconds == null ? null : Duration.ofSeconds(seconds));
             if (json) {
-                final Map<String, Object> fields = audit.fields(chosenSeed);
-                fields.putAll(speed);
-                console.line(Json.of(fields));
+                console.line(Json.merged(new Outcome(audit.failure() == null, chosenSeed), audit, speed));
             } else if (audit.failure() == null) {
                 audit.lines().forEach(console::line);
             } else {
@@ -330,7 +329,7 @@ public final class TryCommand implements VenationCommand {
     }
 
     /** Returns the fields of the JSON output. */
-    private Map<String, Object> measure(final Console console) throws IOException {
+    private Record measure(final Console console) throws IOException {
         if (!json) {
             console.line("first the speed of two sites on this machine, with encryption and their default settings");
         }
@@ -347,17 +346,12 @@ public final class TryCommand implements VenationCommand {
         final int workCount = trial.work().getValue();
         final DiskFaults disks = trial.diskFaults();
         if (json) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("ok", failure == null);
-            fields.put("seed", usedSeed);
-            fields.put("faults", trial.faultCount());
-            if (disks != null) {
-                fields.put("disk_faults", disks.count());
-                fields.put("halts", disks.haltCount());
-            }
-            fields.put(workName, workCount);
-            fields.put("failure", failure);
-            console.line(Json.of(fields));
+            record Disks(int diskFaults, int halts) {}
+            record Faults(int faults, @Json.Inline Disks disks, @Json.Inline Map<String, Integer> work, String failure) {}
+            final Disks faulty = disks == null ? null : new Disks(disks.count(), disks.haltCount());
+            console.line(Json.merged(
+                    new Outcome(failure == null, usedSeed),
+                    new Faults(trial.faultCount(), faulty, Map.of(workName, workCount), failure)));
         } else {
             if (disks != null) {
                 console.line("%d disk faults, %d halts with a remedy".formatted(disks.count(), disks.haltCount()));

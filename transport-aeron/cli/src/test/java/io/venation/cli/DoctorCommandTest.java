@@ -70,10 +70,6 @@ final class DoctorCommandTest {
                 findings.stream().map(each -> each.get("severity")).toList();
         assertEquals(severities.contains("error") ? 4 : severities.contains("warn") ? 3 : 0, run.exitCode());
         assertTrue(findings.getLast().get("evidence").toString().contains(" in " + folder), run::toString);
-        for (final Map<?, ?> finding : findings) {
-            assertEquals(finding.get("evidence"), finding.get("finding"));
-            assertEquals(finding.get("severity").equals("ok") ? "ok" : "warn", finding.get("status"));
-        }
         final CommandRun missing = CommandRun.of("doctor", "--dir", folder + "/missing");
         assertEquals(1, missing.exitCode());
         assertTrue(missing.err().contains("missing: No such file or directory"), missing::toString);

@@ -38,6 +38,7 @@ class JsonTest {
         assertEquals("{\"a\":1,\"b\":2,\"z\":3}", Json.of(new Whole(1, new Part(2), 3)));
         assertEquals("{\"a\":1,\"c\":{\"b\":2},\"z\":3}", Json.of(new Whole(1, Map.of("c", new Part(2)), 3)));
         assertEquals("{\"a\":1,\"z\":3}", Json.of(new Whole(1, null, 3)));
+        assertEquals("{\"b\":2,\"c\":3}", Json.merged(new Part(2), null, Map.of("c", 3)));
     }
 
     @Test

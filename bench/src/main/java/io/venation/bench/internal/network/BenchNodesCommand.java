@@ -2,7 +2,6 @@ package io.venation.bench.internal.network;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.LatticePlane;
 import io.venation.aeron.PlaneContext;
 import io.venation.bench.internal.measure.Check;
@@ -16,9 +15,11 @@ import io.venation.bench.internal.stream.AeronWays;
 import io.venation.bench.internal.stream.PingPong;
 import io.venation.cli.Interruption;
 import io.venation.cli.ReservedPorts;
+import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.NodeClient;
 import io.venation.host.NodeDirectory;
 import io.venation.nativehash.ProcessDirectory;
+import io.venation.overlay.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,10 +154,9 @@ public final class BenchNodesCommand extends RoundsCommand {
     }
 
     private static long aliveCount(final NodeClient client) throws IOException {
-        return ((List<?>) JSON.std.mapFrom(client.status()).get("nodes"))
-                .stream()
-                        .filter(node -> "alive".equals(((Map<?, ?>) node).get("state")))
-                        .count();
+        return NodeReport.of(client).nodes().stream()
+                .filter(node -> node.state() == Member.State.ALIVE)
+                .count();
     }
 
     private void measureBroadcast() throws IOException, InterruptedException, ExecutionException {

@@ -54,7 +54,7 @@ record DirectoryListing(DirectoryReader entries, Digest root) {
         out.print("{\"root\":\"" + root + "\",\"entries\":[");
         final String[] separator = {"\n"};
         entries.forEach(entry -> {
-            out.print(separator[0] + Json.of(EntryJson.fields(entry)));
+            out.print(separator[0] + Json.of(EntryJson.of(entry)));
             separator[0] = ",\n";
         });
         out.print("\n]}\n");

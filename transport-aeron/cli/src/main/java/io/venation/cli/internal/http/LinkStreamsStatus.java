@@ -1,5 +1,6 @@
 package io.venation.cli.internal.http;
 
+import io.venation.cli.Json;
 import io.venation.cli.internal.text.LinkStatusText;
 import io.venation.link.LinkMetrics;
 import io.venation.metrics.Metrics;
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -32,16 +32,14 @@ record LinkStreamsStatus(PageOption.Streams streams) implements Metrics.Source {
     }
 
     Map<String, Object> details() {
-        final List<Object> all = new ArrayList<>();
+        record Stream(String name, @Json.Inline Record details, String error) {}
+        final List<Stream> all = new ArrayList<>();
         directories().forEach((name, directory) -> {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("name", name);
             try {
-                fields.putAll(LinkStatusText.details(directory));
+                all.add(new Stream(name, LinkStatusText.details(directory), null));
             } catch (final UncheckedIOException e) {
-                fields.put("error", e.getMessage());
+                all.add(new Stream(name, null, e.getMessage()));
             }
-            all.add(fields);
         });
         return Map.of("streams", all);
     }

@@ -3,40 +3,32 @@ package io.venation.cli.internal.text;
 import io.venation.cli.RawText;
 import io.venation.object.DirectoryEntry;
 import io.venation.receipt.Digest;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.time.Instant;
 
-/** Describes an entry of a stored directory, for {@code venation store ls} and for the gateway. */
-public final class EntryJson {
-    private EntryJson() {}
-
-    /** Returns the fields of an entry for JSON. */
-    public static Map<String, Object> fields(final DirectoryEntry entry) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", RawText.decode(entry.name().bytes()));
-        switch (entry) {
-            case final DirectoryEntry.File file -> put(fields, "file", file.mode(), file.length(), file.root());
+/**
+ * Describes an entry of a stored directory, for {@code venation store ls} and for the gateway.
+ *
+ * @param mode in octal; null for an ordered map and a link.
+ * @param text the target of a link, which has neither a length nor a root.
+ */
+public record EntryJson(
+        String name, String kind, String mode, Long length, Digest root, String text, Instant modified) {
+    public static EntryJson of(final DirectoryEntry entry) {
+        final String name = RawText.decode(entry.name().bytes());
+        final Instant time = entry.modified();
+        return switch (entry) {
+            case final DirectoryEntry.File file ->
+                new EntryJson(name, "file", octal(file.mode()), file.length(), file.root(), null, time);
             case final DirectoryEntry.Directory inner ->
-                put(fields, "directory", inner.mode(), inner.length(), inner.root());
-            case final DirectoryEntry.Tree tree -> {
-                fields.put("kind", "tree");
-                fields.put("length", tree.length());
-                fields.put("root", tree.root().toString());
-            }
-            case final DirectoryEntry.Link link -> {
-                fields.put("kind", "link");
-                fields.put("text", RawText.decode(link.text().bytes()));
-            }
-        }
-        fields.put("modified", entry.modified().toString());
-        return fields;
+                new EntryJson(name, "directory", octal(inner.mode()), inner.length(), inner.root(), null, time);
+            case final DirectoryEntry.Tree tree ->
+                new EntryJson(name, "tree", null, tree.length(), tree.root(), null, time);
+            case final DirectoryEntry.Link link ->
+                new EntryJson(name, "link", null, null, null, RawText.decode(link.text().bytes()), time);
+        };
     }
 
-    private static void put(
-            final Map<String, Object> fields, final String kind, final int mode, final long length, final Digest root) {
-        fields.put("kind", kind);
-        fields.put("mode", "%03o".formatted(mode));
-        fields.put("length", length);
-        fields.put("root", root.toString());
+    private static String octal(final int mode) {
+        return "%03o".formatted(mode);
     }
 }

@@ -1,5 +1,6 @@
 package io.venation.cli.internal.text;
 
+import io.venation.cli.Json;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.JournalGap;
@@ -9,19 +10,38 @@ import io.venation.link.GapNote;
 import io.venation.link.LinkMessageReader;
 import io.venation.link.SiteStatus;
 import io.venation.link.StreamStatus;
+import io.venation.receipt.Digest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.UUID;
 
 /** Describes the journal of a link, for commands and for the status page. */
 public final class LinkStatusText {
     private static final int NOTE_LIMIT = 20;
 
     private LinkStatusText() {}
+
+    /** Describes another site. The stall is null unless the site is stalled. */
+    record Site(
+            String name,
+            @Json.Inline Progress progress,
+            SiteStatus.State state,
+            Stall stall,
+            PathText.Fields networkPath,
+            @Json.Inline Standing standing) {}
+
+    record Progress(long first, long durable, long heardMs, String error) {}
+
+    record Stall(String cause, long sinceMs, String text) {}
+
+    record Standing(StreamStatus.Relation relation, StreamStatus.Lag lag, boolean isInEpoch, String alert) {}
+
+    private record Range(long first, long next) {}
+
+    private record Consumer(String name, boolean isShared, long next, long lag, long lagMs, String error) {}
 
     /** Returns the notes that the status lists. */
     public static List<GapNote> latest(final List<GapNote> notes) {
@@ -38,137 +58,105 @@ public final class LinkStatusText {
     }
 
     /** Returns the fields of the {@link StatusJson} that are no metrics. While the directory has no journal, there is only its name. */
-    public static Map<String, Object> details(final Path directory) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("directory", directory.toString());
+    public static Record details(final Path directory) {
+        record Details(Path directory, @Json.Inline List<Record> journal) {}
         try {
-            if (JournalDirectory.hasJournal(directory)) {
-                try (JournalControl control = JournalControl.open(directory)) {
-                    addJournal(fields, directory, control);
-                }
+            if (!JournalDirectory.hasJournal(directory)) {
+                return new Details(directory, null);
+            }
+            try (JournalControl control = JournalControl.open(directory)) {
+                final StreamStatus status = StreamStatus.of(directory, control, System.currentTimeMillis());
+                return new Details(
+                        directory,
+                        List.of(frames(directory, control), health(status), copies(status), content(directory, control)));
             }
         } catch (final IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
-        return fields;
     }
 
-    private static void addJournal(final Map<String, Object> fields, final Path directory, final JournalControl control)
-            throws IOException {
-        final StreamStatus status = StreamStatus.of(directory, control, System.currentTimeMillis());
+    private static Record frames(final Path directory, final JournalControl control) throws IOException {
+        record Frames(UUID stream, long first, Digest chainHead, long refusedDatagrams, List<Range> gaps) {}
         final JournalControl.Position position = control.durablePosition();
-        fields.put("stream", control.header().streamId().toString());
-        fields.put("first", control.first());
-        fields.put("chain_head", position == null ? null : position.chainHead().toString());
-        fields.put("refused_datagrams", control.refusedDatagrams());
-        fields.put(
-                "gaps",
+        return new Frames(
+                control.header().streamId(),
+                control.first(),
+                position == null ? null : position.chainHead(),
+                control.refusedDatagrams(),
                 JournalGap.list(directory).stream()
-                        .map(gap -> Map.of("first", gap.first(), "next", gap.end()))
-                        .toList());
-        addStatus(fields, status);
-        final List<GapNote> notes = GapNote.list(directory, control);
-        fields.put("gap_note_count", notes.size());
-        fields.put("gap_notes", latest(notes).stream().map(LinkStatusText::note).toList());
-        final boolean hasMessages = control.content() == StreamContent.MESSAGES;
-        fields.put("content", hasMessages ? "messages" : "bytes");
-        if (hasMessages) {
-            try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
-                fields.put("first_message", reader.next());
-                fields.put("next_message", reader.end());
-                fields.put("compression", reader.compression().toString());
-            }
-        }
-        fields.put(
-                "consumers",
-                ConsumerStatus.list(directory, control, System.currentTimeMillis()).stream()
-                        .map(LinkStatusText::consumer)
+                        .map(gap -> new Range(gap.first(), gap.end()))
                         .toList());
     }
 
-    private static void addStatus(final Map<String, Object> fields, final StreamStatus status) {
-        fields.put("role", status.role().label());
-        fields.put("writable", status.isWritable());
-        fields.put("epoch", status.epoch());
-        fields.put("epoch_id", status.epochId().toString());
-        fields.put("damaged_segments", status.damagedSegments());
-        fields.put("missing_frames", status.missingFrames());
-        fields.put("scrubbed_ms", status.scrubbedMs() == 0 ? null : status.scrubbedMs());
-        fields.put(
-                "recorded_gaps",
+    private static Record health(final StreamStatus status) {
+        record Role(StreamStatus.Role role, boolean isWritable, long epoch, UUID epochId) {}
+        record Gap(long epoch, long first) {}
+        record Health(
+                @Json.Inline Role role, long damagedSegments, long missingFrames, Long scrubbedMs, List<Gap> recordedGaps) {}
+        return new Health(
+                new Role(status.role(), status.isWritable(), status.epoch(), status.epochId()),
+                status.damagedSegments(),
+                status.missingFrames(),
+                status.scrubbedMs() == 0 ? null : status.scrubbedMs(),
                 status.gaps().stream()
-                        .map(gap -> Map.of("epoch", gap.epoch(), "first", gap.firstFrame()))
+                        .map(gap -> new Gap(gap.epoch(), gap.firstFrame()))
                         .toList());
-        fields.put("behind", lag(status.behind()));
-        fields.put("time_ahead_ms", status.aheadMs());
-        fields.put("unreplicated_deleted", status.unreplicatedDeleted());
-        fields.put("unread_deleted", status.unreadDeleted());
-        fields.put("warnings", status.warnings());
-        fields.put("sites", status.sites().stream().map(LinkStatusText::site).toList());
     }
 
-    private static Map<String, Object> note(final GapNote note) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("next", note.number());
-        fields.put("time_ms", note.timeMs());
-        fields.put("certain", note.isCertain());
-        fields.put("text", note.text());
-        return fields;
+    private static Record copies(final StreamStatus status) {
+        record Lags(StreamStatus.Lag behind, long timeAheadMs, long unreplicatedDeleted, long unreadDeleted) {}
+        record Copies(@Json.Inline Lags lags, List<String> warnings, List<Site> sites) {}
+        return new Copies(
+                new Lags(status.behind(), status.aheadMs(), status.unreplicatedDeleted(), status.unreadDeleted()),
+                status.warnings(),
+                status.sites().stream().map(LinkStatusText::site).toList());
     }
 
-    private static Map<String, Object> site(final StreamStatus.Peer peer) {
-        final SiteStatus connection = peer.connection();
-        final Map<String, Object> site = new LinkedHashMap<>();
-        site.put("name", connection.name());
-        site.put("first", peer.entry().first());
-        site.put("durable", peer.durable());
-        site.put("heard_ms", peer.entry().heardMs());
-        site.put("error", orNull(peer.entry().failure()));
-        site.put("state", state(connection));
-        site.put("stall", connection.state() == SiteStatus.State.STALLED ? stall(connection) : null);
-        site.put(PathText.FIELD, PathText.fields(connection.path()));
-        site.put("relation", peer.relation().name().toLowerCase(Locale.ROOT));
-        site.put("lag", lag(peer.lag()));
-        site.put("in_epoch", peer.hasSeenEpoch());
-        site.put("alert", orNull(peer.alert()));
-        return site;
+    private static Record content(final Path directory, final JournalControl control) throws IOException {
+        record Note(long next, long timeMs, boolean isCertain, String text) {}
+        record Messages(long firstMessage, long nextMessage, String compression) {}
+        record Content(
+                int gapNoteCount, List<Note> gapNotes, String content, @Json.Inline Messages messages, List<Consumer> consumers) {}
+        final List<GapNote> notes = GapNote.list(directory, control);
+        final boolean hasMessages = control.content() == StreamContent.MESSAGES;
+        try (LinkMessageReader reader = hasMessages ? LinkMessageReader.open(directory) : null) {
+            return new Content(
+                    notes.size(),
+                    latest(notes).stream()
+                            .map(note -> new Note(note.number(), note.timeMs(), note.isCertain(), note.text()))
+                            .toList(),
+                    hasMessages ? "messages" : "bytes",
+                    hasMessages ? new Messages(reader.next(), reader.end(), reader.compression().toString()) : null,
+                    ConsumerStatus.list(directory, control, System.currentTimeMillis()).stream()
+                            .map(LinkStatusText::consumer)
+                            .toList());
+        }
+    }
+
+    private static Consumer consumer(final ConsumerStatus status) {
+        final String error = orNull(status.failure());
+        return new Consumer(status.name(), status.isShared(), status.next(), status.lagCount(), status.lagMs(), error);
+    }
+
+    private static Site site(final StreamStatus.Peer peer) {
+        final SiteStatus site = peer.connection();
+        final String cause = site.cause() == null ? "unknown" : site.cause().name().toLowerCase(Locale.ROOT);
+        return new Site(
+                site.name(),
+                new Progress(peer.entry().first(), peer.durable(), peer.entry().heardMs(), orNull(peer.entry().failure())),
+                site.state(),
+                site.state() == SiteStatus.State.STALLED ? new Stall(cause, site.stalledSinceMs(), site.problem()) : null,
+                PathText.fields(site.path()),
+                new Standing(peer.relation(), peer.lag(), peer.hasSeenEpoch(), orNull(peer.alert())));
     }
 
     private static String orNull(final String text) {
         return text.isEmpty() ? null : text;
     }
 
-    private static Map<String, Object> lag(final StreamStatus.Lag lag) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("frames", lag.frames());
-        fields.put("messages", lag.messages());
-        fields.put("ms", lag.ms());
-        return fields;
-    }
-
     /** Returns the word for the state of a site. */
     public static String state(final SiteStatus site) {
         return site.state().name().toLowerCase(Locale.ROOT);
-    }
-
-    private static Map<String, Object> stall(final SiteStatus site) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put(
-                "cause", site.cause() == null ? "unknown" : site.cause().name().toLowerCase(Locale.ROOT));
-        fields.put("since_ms", site.stalledSinceMs());
-        fields.put("text", site.problem());
-        return fields;
-    }
-
-    private static Map<String, Object> consumer(final ConsumerStatus consumer) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", consumer.name());
-        fields.put("shared", consumer.isShared());
-        fields.put("next", consumer.next());
-        fields.put("lag", consumer.lagCount());
-        fields.put("lag_ms", consumer.lagMs());
-        fields.put("error", consumer.failure().isEmpty() ? null : consumer.failure());
-        return fields;
     }
 
     /** Formats a time with its two largest units at most. */

@@ -1,13 +1,11 @@
 package io.venation.cli.internal.text;
 
 import io.venation.cli.Console;
+import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.file.OmittedEntries;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** Reports the entries that a command has not copied: on standard error, in JSON and in the exit code. */
 public final class OmissionReport {
@@ -18,13 +16,23 @@ public final class OmissionReport {
         return new OmittedEntries(console::error);
     }
 
-    /** Returns the fields to add to the result of {@code --json}. */
-    public static Map<String, Object> fields(final OmittedEntries omitted) {
-        final Map<String, Object> fields = fields(omitted.failedCount());
-        fields.put("failed", entries(omitted.failed()));
-        fields.put("skipped_count", omitted.skippedCount());
-        fields.put("skipped", entries(omitted.skipped()));
-        return fields;
+    /** Contains the fields of {@code --json} that describe the omissions. Only a command that copies has entries. */
+    public record Omissions(boolean isComplete, long failedCount, @Json.Inline Entries entries) {
+        /** Describes a stored object which lacks so many entries of its source. */
+        public static Omissions of(final long failedCount) {
+            return new Omissions(failedCount == 0, failedCount, null);
+        }
+
+        public static Omissions of(final OmittedEntries omitted) {
+            return new Omissions(omitted.failedCount() == 0, omitted.failedCount(), Entries.of(omitted));
+        }
+    }
+
+    /** Lists the omitted entries. */
+    public record Entries(List<OmittedEntries.Entry> failed, long skippedCount, List<OmittedEntries.Entry> skipped) {
+        public static Entries of(final OmittedEntries omitted) {
+            return new Entries(omitted.failed(), omitted.skippedCount(), omitted.skipped());
+        }
     }
 
     /** Ends the output of a job that has run to its end, and returns its exit code. */
@@ -48,14 +56,6 @@ public final class OmissionReport {
         return VenationMain.EXIT_INCOMPLETE;
     }
 
-    /** Returns the fields that describe a stored object which lacks so many entries of its source. */
-    public static Map<String, Object> fields(final long failedCount) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("complete", failedCount == 0);
-        fields.put("failed_count", failedCount);
-        return fields;
-    }
-
     /** Warns if a stored object lacks entries of its source. */
     public static void warnIfIncomplete(final Console console, final String object, final long failedCount) {
         if (failedCount > 0) {
@@ -66,12 +66,5 @@ public final class OmissionReport {
     /** Returns a number of entries in words. */
     public static String count(final long entryCount) {
         return String.format(Locale.ROOT, "%,d %s", entryCount, entryCount == 1 ? "entry" : "entries");
-    }
-
-    private static List<Map<String, String>> entries(final List<OmittedEntries.Entry> entries) {
-        return entries.stream()
-                .<Map<String, String>>map(
-                        entry -> new TreeMap<>(Map.of("path", entry.path(), "reason", entry.reason())))
-                .toList();
     }
 }

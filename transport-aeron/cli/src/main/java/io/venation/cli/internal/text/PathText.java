@@ -1,13 +1,9 @@
 package io.venation.cli.internal.text;
 
 import io.venation.session.PathStatus;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /** Describes the network path of a session, in summaries and in JSON. */
 public final class PathText {
-    /** Name of the JSON field that has the {@link #fields}. */
-    public static final String FIELD = "network_path";
 
     private PathText() {}
 
@@ -16,17 +12,16 @@ public final class PathText {
         return path == null ? "" : ", over " + path.text();
     }
 
+    /** Contains the JSON of a path. The MTU is null while it is unknown. */
+    public record Fields(String transport, boolean isUdpBlocked, boolean nat, Integer mtu, String text) {}
+
     /** Returns the JSON of a path; null for null. */
-    public static Map<String, Object> fields(final PathStatus path) {
+    public static Fields fields(final PathStatus path) {
         if (path == null) {
             return null;
         }
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("transport", path.usesTcp() ? "tcp" : "udp");
-        fields.put("udp_blocked", path.udp() == PathStatus.Udp.BLOCKED);
-        fields.put("nat", path.hasNat());
-        fields.put("mtu", path.mtu() == 0 ? null : path.mtu());
-        fields.put("text", path.text());
-        return fields;
+        final boolean isBlocked = path.udp() == PathStatus.Udp.BLOCKED;
+        final Integer mtu = path.mtu() == 0 ? null : path.mtu();
+        return new Fields(path.usesTcp() ? "tcp" : "udp", isBlocked, path.hasNat(), mtu, path.text());
     }
 }

@@ -16,7 +16,11 @@ public final class StatusJson {
     record Family(String title, String help, String type, Metric.Unit unit, List<Sample> samples) {}
 
     /** The value is a number, without a fraction if it is whole. */
-    record Sample(Map<String, String> labels, Object value) {}
+    record Sample(Map<String, String> labels, Object value) {
+        double number() {
+            return ((Number) value).doubleValue();
+        }
+    }
 
     /**
      * Returns the object.

@@ -12,11 +12,10 @@ import io.venation.receipt.Digest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /** Formats the status of a network's store as a part of the JSON object that {@link NodeStatusText} makes. */
 final class StoreStatusText {
@@ -25,55 +24,38 @@ final class StoreStatusText {
 
     private StoreStatusText() {}
 
-    static Map<String, Object> of(final NodeStatus status) {
+    static NodeReport.Store of(final NodeStatus status) {
         final StoreStatus store = status.stored();
-        final Map<String, Object> fields = new LinkedHashMap<>();
         if (store.map() == null) {
-            fields.put("summary", "the node has not read the ledger yet");
-            fields.put("warnings", List.of());
-            return fields;
+            return new NodeReport.Store("the node has not read the ledger yet", List.of(), null, null, null, null);
         }
         final long frameCount = store.shards().stream()
                 .mapToLong(shard -> Math.max(0, shard.frameCount()))
                 .sum();
         final long incompleteCount =
                 store.shards().stream().mapToLong(ShardStatus::incompleteCount).sum();
-        fields.put("summary", summary(store, frameCount, incompleteCount));
-        fields.put("warnings", warnings(status));
-        fields.put("copies", store.map().copies());
-        fields.put("frames", frameCount);
-        fields.put("incomplete_frames", incompleteCount);
         final List<List<List<Integer>>> slots = slots(store.map());
-        final List<Object> shards = new ArrayList<>();
-        for (int i = 0; i < store.shards().size(); i++) {
-            final Map<String, Object> shard =
-                    shard(store.shards().get(i), slots.get(i), store.losses().get(i));
-            shard.put("reads", readCount(store, i));
-            shards.add(shard);
-        }
-        fields.put("shards", shards);
-        return fields;
+        final List<NodeReport.Shard> shards = IntStream.range(0, store.shards().size())
+                .mapToObj(i -> shard(store, i, slots.get(i)))
+                .toList();
+        final String summary = summary(store, frameCount, incompleteCount);
+        return new NodeReport.Store(summary, warnings(status), store.map().copies(), frameCount, incompleteCount, shards);
     }
 
-    private static Map<String, Object> shard(
-            final ShardStatus status, final List<List<Integer>> slots, final Long lossMs) {
+    private static NodeReport.Shard shard(final StoreStatus store, final int index, final List<List<Integer>> slots) {
+        final ShardStatus status = store.shards().get(index);
         final Shard shard = status.shard();
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("slots", slots);
-        fields.put("frames", status.frameCount() == ShardStatus.UNKNOWN ? null : status.frameCount());
-        fields.put("incomplete_frames", status.incompleteCount());
-        fields.put("running", status.runningCount());
-        fields.put("writable", status.isWritable());
-        fields.put("holders", shard.holders().stream().map(NodeStatusText::name).toList());
-        if (shard.isChanging()) {
-            fields.put("joining", NodeStatusText.name(shard.joining()));
-            fields.put("leaving", shard.leaving() == null ? null : NodeStatusText.name(shard.leaving()));
-            fields.put("reason", status.reason().name().toLowerCase(Locale.ROOT).replace('_', ' '));
-        }
-        if (lossMs != null) {
-            fields.put("loss_time", time(lossMs));
-        }
-        return fields;
+        final Long lossMs = store.losses().get(index);
+        return new NodeReport.Shard(
+                slots,
+                status.frameCount() == ShardStatus.UNKNOWN ? null : status.frameCount(),
+                new NodeReport.Health(status.incompleteCount(), status.runningCount(), status.isWritable()),
+                NodeStatusText.ids(shard.holders()),
+                NodeStatusText.id(shard.joining()),
+                shard.isChanging() ? NodeStatusText.id(shard.leaving()) : null,
+                shard.isChanging() ? status.reason().name().toLowerCase(Locale.ROOT).replace('_', ' ') : null,
+                lossMs == null ? null : time(lossMs),
+                readCount(store, index));
     }
 
     private static long readCount(final StoreStatus store, final int shard) {

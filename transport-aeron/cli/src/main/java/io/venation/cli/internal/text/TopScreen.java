@@ -1,8 +1,11 @@
 package io.venation.cli.internal.text;
 
+import io.venation.cli.Json;
 import io.venation.frame.PrintableText;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Samples;
+import io.venation.security.NodeId;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -10,10 +13,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** Formats one update of {@code venation top}: a table of metrics, and a table of peers. */
 public final class TopScreen {
@@ -21,10 +22,20 @@ public final class TopScreen {
     private static final Set<Metric> FLAGS = Set.of(Metric.LINK_CONNECTED, Metric.LINK_STALLED, Metric.LINK_OVER_TCP);
 
     /** The warnings below the table explain these. */
-    private static final Set<Metric> WARNINGS =
-            Set.of(Metric.LINK_PEER_ALERT, Metric.LINK_PEER_IN_EPOCH, Metric.LINK_PEER_OUTDATED);
+    private static final Set<Metric> WARNINGS = Set.of(Metric.LINK_PEER_ALERT, Metric.LINK_PEER_IN_EPOCH);
 
     private TopScreen() {}
+
+    /** Contains the fields that the screen uses, of a page or of one of its streams. Each command has only some. */
+    record Page(
+            String command,
+            Map<String, StatusJson.Family> metrics,
+            NodeId node,
+            String directory,
+            String name,
+            List<String> warnings,
+            List<LinkStatusText.Site> sites,
+            List<Page> streams) {}
 
     /**
      * Contains the JSON of a status page.
@@ -34,63 +45,55 @@ public final class TopScreen {
      */
     public record Status(
             String title, Map<Metric, Map<String, Double>> values, List<Metric> peerMetrics, List<String> notes) {
-        public static Status of(final Map<String, Object> json) {
+        public static Status of(final Map<String, Object> json) throws IOException {
+            return of(Json.of(json));
+        }
+
+        public static Status of(final String json) throws IOException {
+            final Page page = Json.parse(Page.class, json);
             final Map<Metric, Map<String, Double>> values = new EnumMap<>(Metric.class);
             final List<Metric> peerMetrics = new ArrayList<>();
-            final Map<?, ?> metrics = (Map<?, ?>) json.get("metrics");
             for (final Metric metric : Metric.values()) {
-                if (!WARNINGS.contains(metric)
-                        && metrics.get(metric.exportedName()) instanceof final Map<?, ?> fields) {
+                final StatusJson.Family family = page.metrics.get(metric.exportedName());
+                if (family != null && !WARNINGS.contains(metric)) {
                     final Map<String, Double> samples = values.computeIfAbsent(metric, _ -> new LinkedHashMap<>());
-                    for (final Object sample : (List<?>) fields.get("samples")) {
-                        final Map<?, ?> labels = (Map<?, ?>) ((Map<?, ?>) sample).get("labels");
+                    for (final StatusJson.Sample sample : family.samples()) {
+                        final Map<String, String> labels = sample.labels();
                         if (metric.isHistogram()) { // of all streams together
-                            samples.merge(
-                                    Objects.toString(labels.get(Samples.LIMIT), ""),
-                                    ((Number) ((Map<?, ?>) sample).get("value")).doubleValue(),
-                                    Double::sum);
+                            samples.merge(labels.getOrDefault(Samples.LIMIT, ""), sample.number(), Double::sum);
                             continue;
                         }
-                        samples.put(
-                                labels.values().stream().map(Object::toString).collect(Collectors.joining(" ")),
-                                ((Number) ((Map<?, ?>) sample).get("value")).doubleValue());
+                        samples.put(String.join(" ", labels.values()), sample.number());
                         if (labels.containsKey(Samples.PEER) && !peerMetrics.contains(metric)) {
                             peerMetrics.add(metric);
                         }
                     }
                 }
             }
-            final Object subject = json.get("node") instanceof final String node
-                    ? NodeStatusText.shorten(node)
-                    : json.get("directory");
-            return new Status(
-                    json.get("command") + (subject == null ? "" : " " + subject), values, peerMetrics, notes(json));
+            final String subject = page.node == null ? page.directory : NodeStatusText.shorten(page.node);
+            return new Status(page.command + (subject == null ? "" : " " + subject), values, peerMetrics, notes(page));
         }
 
-        private static List<String> notes(final Map<String, Object> json) {
+        private static List<String> notes(final Page page) {
             final Set<String> notes = new LinkedHashSet<>(); // the streams of a site share its path
-            addNotes(notes, json, "");
-            if (json.get("streams") instanceof final List<?> streams) {
-                for (final Object stream : streams) {
-                    addNotes(notes, (Map<?, ?>) stream, " " + ((Map<?, ?>) stream).get("name"));
-                }
+            addNotes(notes, page, "");
+            if (page.streams != null) {
+                page.streams.forEach(stream -> addNotes(notes, stream, " " + stream.name));
             }
             return notes.stream().map(PrintableText::of).toList();
         }
 
-        private static void addNotes(final Set<String> notes, final Map<?, ?> journal, final String stream) {
-            if (journal.get("warnings") instanceof final List<?> warnings) {
-                warnings.forEach(warning -> notes.add("warning" + stream + ": " + warning));
+        private static void addNotes(final Set<String> notes, final Page journal, final String stream) {
+            if (journal.sites == null) { // not a journal
+                return;
             }
-            if (journal.get("sites") instanceof final List<?> sites) {
-                for (final Object entry : sites) {
-                    final Map<?, ?> site = (Map<?, ?>) entry;
-                    if (site.get(PathText.FIELD) instanceof final Map<?, ?> path) {
-                        notes.add(site.get("name") + ": over " + path.get("text"));
-                    }
-                    if (site.get("stall") instanceof final Map<?, ?> stall) {
-                        notes.add(site.get("name") + stream + " is stalled: " + stall.get("text"));
-                    }
+            journal.warnings.forEach(warning -> notes.add("warning" + stream + ": " + warning));
+            for (final LinkStatusText.Site site : journal.sites) {
+                if (site.networkPath() != null) {
+                    notes.add(site.name() + ": over " + site.networkPath().text());
+                }
+                if (site.stall() != null) {
+                    notes.add(site.name() + stream + " is stalled: " + site.stall().text());
                 }
             }
         }

@@ -209,9 +209,9 @@ public class LedgerTrial extends Trial {
     private int leader(final TriedNode observer) throws IOException {
         final int[] number = {0};
         await("the ledger has a leader", () -> {
-            final Object leader = observer.status().get("leader");
+            final NodeId leader = observer.status().leader();
             for (final TriedNode node : nodes()) {
-                if (node.id().equals(leader)) {
+                if (id(node).equals(leader)) {
                     number[0] = node.number();
                 }
             }

@@ -14,10 +14,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -145,13 +143,9 @@ public record LinkSpeed(String fileSystem, long fsyncNs, long commitNs, long mes
     }
 
     /** Returns the fields of the JSON output. */
-    public Map<String, Object> fields() {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("file_system", fileSystem);
-        fields.put("fsync_p50_ms", fsyncNs / 1e6);
-        fields.put("commit_p50_ms", commitNs / 1e6);
-        fields.put("full_load_messages_per_s", messagesPerSecond);
-        return fields;
+    public Record fields() {
+        record Fields(String fileSystem, double fsyncP50Ms, double commitP50Ms, long fullLoadMessagesPerS) {}
+        return new Fields(fileSystem, fsyncNs / 1e6, commitNs / 1e6, messagesPerSecond);
     }
 
     public List<String> lines() {

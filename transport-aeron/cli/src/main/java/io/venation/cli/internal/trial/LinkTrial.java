@@ -15,10 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
@@ -33,33 +31,20 @@ public final class LinkTrial implements AutoCloseable {
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
 
     /**
-     * Contains the result of a trial.
+     * Contains the result of a trial, for {@code --json} too.
      *
-     * @param failure the first one in one line, or null.
-     * @param signers number of sites that have signed the proof of the last message.
+     * @param failure      the first one in one line, or null.
+     * @param messages     number of acknowledged ones.
+     * @param proofSigners number of sites that have signed the proof of the last message.
      */
     public record Audit(
             String failure,
             int faults,
-            int acknowledged,
-            long messagesPerSecond,
-            double medianDelayMs,
-            double longestDelayMs,
-            int signers) {
-        /** Returns the fields of the JSON output. */
-        public Map<String, Object> fields(final long seed) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("ok", failure == null);
-            fields.put("seed", seed);
-            fields.put("faults", faults);
-            fields.put("messages", acknowledged);
-            fields.put("messages_per_s", messagesPerSecond);
-            fields.put("delay_p50_ms", medianDelayMs);
-            fields.put("delay_max_ms", longestDelayMs);
-            fields.put("proof_signers", signers);
-            fields.put("failure", failure);
-            return fields;
-        }
+            int messages,
+            long messagesPerS,
+            double delayP50Ms,
+            double delayMaxMs,
+            int proofSigners) {
 
         /** Describes an audit that has passed. */
         public List<String> lines() {
@@ -68,13 +53,14 @@ public final class LinkTrial implements AutoCloseable {
                     String.format(
                             Locale.ROOT,
                             "  %,d messages were acknowledged; none is lost, doubled or reordered",
-                            acknowledged),
+                            messages),
                     "  all sites have the same messages, and each frame matches its digest",
                     String.format(
                             Locale.ROOT,
                             "  no message waited more than %.1f s for the end of a fault",
-                            longestDelayMs / 1e3),
-                    "  the proof of the last message is valid, and " + signers + " sites have signed it (link prove)");
+                            delayMaxMs / 1e3),
+                    "  the proof of the last message is valid, and " + proofSigners
+                            + " sites have signed it (link prove)");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.venation.cli.internal.trial;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cam.StoreLedger;
 import io.venation.cam.StoreMessage.State;
 import io.venation.cli.Console;
@@ -167,7 +168,7 @@ public final class NetworkTrial extends LedgerTrial {
     }
 
     static long frameCount(final TriedNode node, final Metric metric) throws IOException {
-        return (long) StatusJson.sum(node.status(), metric);
+        return (long) StatusJson.sum(JSON.std.mapFrom(node.client().status()), metric);
     }
 
     /** Returns how many frames the running nodes have copied from others. */

@@ -164,10 +164,10 @@ final class NodeRepair {
         if (System.nanoTime() - probedNs.computeIfAbsent(node, _ -> System.nanoTime()) < PROBE_NS) {
             return false;
         }
-        final Object leader = node.status().get("leader");
+        final NodeId leader = node.status().leader();
         final List<TriedNode> others = new ArrayList<>();
         for (final TriedNode member : members) {
-            if (!member.equals(node) && !member.id().equals(leader)) {
+            if (!member.equals(node) && !LedgerTrial.id(member).equals(leader)) {
                 others.add(member);
             }
         }

@@ -1,8 +1,9 @@
 package io.venation.cli.internal.trial;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.CommandFailure;
+import io.venation.cli.Json;
 import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.NodeClient.Delivery;
 import io.venation.node.Certificate;
 import io.venation.security.NodeId;
@@ -97,11 +98,11 @@ final class NodesAudit {
             for (final List<String> life : node.messages()) {
                 final Set<String> once = new HashSet<>();
                 for (final String line : life) {
-                    final Map<String, Object> message = JSON.std.mapFrom(line);
-                    if (!message.get("origin").equals(sent.get(message.get("text")))) {
+                    final NodeReport.Message message = Json.parse(NodeReport.Message.class, line);
+                    if (!message.origin().toString().equals(sent.get(message.text()))) {
                         return "node " + node.number() + " has received a message that nobody has sent: " + line;
                     }
-                    if (!once.add(message.get("id").toString())) {
+                    if (!once.add(message.id())) {
                         return "node " + node.number() + " has received a message twice: " + line;
                     }
                 }

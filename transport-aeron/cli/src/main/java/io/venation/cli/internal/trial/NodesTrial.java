@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.venation.cli.Console;
 import io.venation.cli.CutNetwork;
 import io.venation.cli.internal.command.node.NodeTellCommand;
-import io.venation.cli.internal.text.NodeStatusText;
+import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.DeliveryProof;
 import io.venation.host.NodeClient.Delivery;
+import io.venation.overlay.Member;
+import io.venation.security.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +66,7 @@ public final class NodesTrial extends Trial {
         await(
                 nodes(),
                 known -> known.stream()
-                                .filter(node -> "alive".equals(node.get("state")))
+                                .filter(node -> node.state() == Member.State.ALIVE)
                                 .count()
                         == nodes().size(),
                 "all nodes are alive");
@@ -72,11 +74,11 @@ public final class NodesTrial extends Trial {
 
     /** Waits until the nodes that each observer knows have a property. */
     private void await(
-            final List<TriedNode> observers, final Predicate<List<Map<?, ?>>> property, final String description)
+            final List<TriedNode> observers, final Predicate<List<NodeReport.Node>> property, final String description)
             throws IOException {
         await("all running nodes see that " + description, PATIENCE_NS, () -> {
             for (final TriedNode node : observers) {
-                if (!property.test(NodeStatusText.nodes(node.status()))) {
+                if (!property.test(node.status().nodes())) {
                     return false;
                 }
             }
@@ -117,11 +119,10 @@ public final class NodesTrial extends Trial {
     void kill(final TriedNode node) throws IOException {
         killNow(node);
         final long startNs = System.nanoTime();
-        final String id = node.id();
+        final NodeId id = NodeId.parse(node.id());
         await(
                 running(),
-                known -> known.stream()
-                        .anyMatch(other -> id.equals(other.get("node")) && "gone".equals(other.get("state"))),
+                known -> known.stream().anyMatch(other -> id.equals(other.node()) && other.state() == Member.State.GONE),
                 "node " + node.number() + " is gone");
         print("node %d is gone; all other nodes know it after %.1f s"
                 .formatted(node.number(), (System.nanoTime() - startNs) / 1e9));

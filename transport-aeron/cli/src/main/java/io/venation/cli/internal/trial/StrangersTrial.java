@@ -1,7 +1,7 @@
 package io.venation.cli.internal.trial;
 
 import io.venation.cli.Console;
-import io.venation.cli.internal.text.NodeStatusText;
+import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.NodeClient;
 import io.venation.ledger.Epoch;
 import io.venation.receipt.Digest;
@@ -156,9 +156,9 @@ public final class StrangersTrial extends LedgerTrial {
     /** Returns the lies that a node can prove, by id of the liar. */
     private static Map<String, String> lies(final TriedNode node) throws IOException {
         final Map<String, String> lies = new HashMap<>();
-        for (final Map<?, ?> each : NodeStatusText.nodes(node.status())) {
-            if (each.get("lie") != null) {
-                lies.put(each.get("node").toString(), each.get("lie").toString());
+        for (final NodeReport.Node each : node.status().nodes()) {
+            if (each.lie() != null) {
+                lies.put(each.node().toString(), each.lie());
             }
         }
         return lies;

@@ -1,11 +1,11 @@
 package io.venation.cli.internal.trial;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.ChildJvm;
 import io.venation.cli.CommandFailure;
 import io.venation.cli.internal.option.PasswordOption;
 import io.venation.cli.internal.option.RunningNodeOption;
 import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.DistributedCAM;
 import io.venation.host.NodeClient;
 import io.venation.host.NodeClient.Delivery;
@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.IoUtil;
@@ -234,8 +233,8 @@ public final class TriedNode implements AutoCloseable {
         return errors().indexOf(" runs at ", startOffset) >= 0;
     }
 
-    Map<String, Object> status() throws IOException {
-        return JSON.std.mapFrom(client().status());
+    NodeReport status() throws IOException {
+        return NodeReport.of(client());
     }
 
     Delivery tell(final byte[] text, final int deadlineMs) throws IOException {

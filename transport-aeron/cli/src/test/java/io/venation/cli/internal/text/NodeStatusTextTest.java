@@ -2,8 +2,8 @@ package io.venation.cli.internal.text;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
+import io.venation.cli.Json;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeDirectory;
 import io.venation.host.NodeStatus;
@@ -35,9 +35,10 @@ final class NodeStatusTextTest {
                 real.stored(),
                 real.messages(),
                 real.counters());
-        return NodeStatusText.nodes(JSON.std.mapFrom(NodeStatusText.of(status, samples -> {})))
+        return Json.parse(NodeReport.class, NodeStatusText.of(status, samples -> {}))
+                .nodes()
                 .getFirst()
-                .get("problem");
+                .problem();
     }
 
     @Test

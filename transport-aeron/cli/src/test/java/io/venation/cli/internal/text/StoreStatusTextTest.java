@@ -15,6 +15,7 @@ import io.venation.metrics.Samples;
 import io.venation.node.Signature;
 import io.venation.overlay.Member;
 import io.venation.receipt.Digest;
+import io.venation.security.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -43,7 +44,7 @@ final class StoreStatusTextTest {
     private long freeBytes = 500;
     private int nodeCount = 4;
 
-    private Map<String, Object> format() {
+    private NodeReport.Store format() {
         return StoreStatusText.of(new NodeStatus(
                 NODES.getFirst(),
                 NODES.getFirst(),
@@ -77,9 +78,9 @@ final class StoreStatusTextTest {
     }
 
     private void assertText(final String summary, final String... warnings) {
-        final Map<String, Object> fields = format();
-        assertEquals(summary, fields.get("summary"));
-        assertEquals(List.of(warnings), fields.get("warnings"));
+        final NodeReport.Store store = format();
+        assertEquals(summary, store.summary());
+        assertEquals(List.of(warnings), store.warnings());
     }
 
     @Test
@@ -97,10 +98,10 @@ final class StoreStatusTextTest {
                 7,
                 new ShardStatus(new Shard(2, HOLDERS, NODES.get(3), NODES.get(1)), 100, 1, 2, true, Reason.FEW_FRAMES));
         assertText("1 of 4,800 frames is on fewer than 3 nodes. Other nodes are copying 1 shard");
-        final Map<?, ?> shard = (Map<?, ?>) ((List<?>) format().get("shards")).get(7);
-        assertEquals(NodeStatusText.name(NODES.get(3)), shard.get("joining"));
-        assertEquals(NodeStatusText.name(NODES.get(1)), shard.get("leaving"));
-        assertEquals("few frames", shard.get("reason"));
+        final NodeReport.Shard shard = format().shards().get(7);
+        assertEquals(NodeId.of(NODES.get(3)), shard.joining());
+        assertEquals(NodeId.of(NODES.get(1)), shard.leaving());
+        assertEquals("few frames", shard.reason());
     }
 
     @Test
@@ -119,8 +120,8 @@ final class StoreStatusTextTest {
 
     @Test
     void shouldCountTheReadsOfEachShard() {
-        final Map<?, ?> shard = (Map<?, ?>) ((List<?>) format().get("shards")).get(7);
-        assertEquals(2L, shard.get("reads"));
+        final NodeReport.Shard shard = format().shards().get(7);
+        assertEquals(2L, shard.reads());
     }
 
     @Test
@@ -142,7 +143,7 @@ final class StoreStatusTextTest {
                 "2 shards can have lost frames, the last at 1970-01-01T00:00:01Z, because most of their nodes were lost."
                         + " Find the files: venation store verify --store HOST:PORT. If all are there, end this"
                         + " warning: venation store sweep --store HOST:PORT");
-        final Map<?, ?> shard = (Map<?, ?>) ((List<?>) format().get("shards")).get(6);
-        assertEquals("1970-01-01T00:00:01Z", shard.get("loss_time"));
+        final NodeReport.Shard shard = format().shards().get(6);
+        assertEquals("1970-01-01T00:00:01Z", shard.lossTime());
     }
 }

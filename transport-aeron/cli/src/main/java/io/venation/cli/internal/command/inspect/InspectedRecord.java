@@ -1,5 +1,6 @@
 package io.venation.cli.internal.command.inspect;
 
+import io.venation.cli.Json;
 import io.venation.frame.LatticeCoordinates;
 import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
@@ -8,9 +9,6 @@ import io.venation.receipt.Receipt;
 import io.venation.receipt.Suite;
 import io.venation.seal.RejectReason;
 import java.math.BigInteger;
-import java.util.HexFormat;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * Contains one record that {@code inspect} has read, and the result of its verification.
@@ -34,18 +32,14 @@ public record InspectedRecord(
         String chainHead,
         RejectReason reason) {
 
-    /** Contains the fields of the 32 bytes before the receipt in a sealed frame. */
-    record Envelope(int version, int kind, int flags, long reserved1, long linkSequence, String reserved2) {
+    /** Contains the fields of the 32 bytes before the receipt in a sealed frame, without the reserved ones. */
+    record Envelope(int envelopeVersion, int kind, int envelopeFlags, BigInteger linkSequence) {
         static Envelope read(final long address) {
-            final byte[] reserved2 = new byte[SealedFrameLayout.RESERVED2_LENGTH];
-            OffHeap.get(address + SealedFrameLayout.RESERVED2_OFFSET, reserved2, 0, reserved2.length);
             return new Envelope(
                     OffHeap.getU8(address + SealedFrameLayout.VERSION_OFFSET),
                     OffHeap.getU8(address + SealedFrameLayout.KIND_OFFSET),
                     OffHeap.getU16(address + SealedFrameLayout.FLAGS_OFFSET),
-                    OffHeap.getU32(address + SealedFrameLayout.RESERVED1_OFFSET),
-                    OffHeap.getU64(address + SealedFrameLayout.LINK_SEQUENCE_OFFSET),
-                    HexFormat.of().formatHex(reserved2));
+                    unsigned(OffHeap.getU64(address + SealedFrameLayout.LINK_SEQUENCE_OFFSET)));
         }
     }
 
@@ -62,8 +56,8 @@ public record InspectedRecord(
                 new StringBuilder(1_024).append("record %d at byte %d: %s%n".formatted(number, offset, verdict()));
         if (envelope != null) {
             text.append("  envelope         version %d, kind %d, flags %d%n"
-                            .formatted(envelope.version, envelope.kind, envelope.flags))
-                    .append("  link sequence    %s%n".formatted(Long.toUnsignedString(envelope.linkSequence)));
+                            .formatted(envelope.envelopeVersion, envelope.kind, envelope.envelopeFlags))
+                    .append("  link sequence    %s%n".formatted(envelope.linkSequence));
         }
         return text.append("  magic, version   %04x, %d%n"
                         .formatted(Short.toUnsignedInt(Short.reverseBytes((short) receipt.magic())), receipt.version()))
@@ -83,44 +77,22 @@ public record InspectedRecord(
                 .toString();
     }
 
-    public Map<String, Object> json() {
-        final Map<String, Object> json = new LinkedHashMap<>();
-        json.put("record", number);
-        json.put("offset", offset);
-        if (envelope != null) {
-            json.put("envelope_version", envelope.version);
-            json.put("kind", envelope.kind);
-            json.put("envelope_flags", envelope.flags);
-            json.put("link_sequence", unsigned(envelope.linkSequence));
-            json.put("key_epoch", envelope.reserved1); // deprecated
-            json.put("tag", envelope.reserved2); // deprecated
-        }
-        json.put("version", receipt.version());
-        json.put("suite", receipt.suite());
-        json.put("suite_name", suiteLabel());
-        json.put("flags", receipt.flags());
-        json.put("phi", receipt.phi());
-        json.put("budget", receipt.budget());
-        json.put("phase", receipt.phase());
-        json.put("cycle", receipt.cycle());
-        json.put("fairness_spread", receipt.fairnessSpread());
-        json.put("longest_wait", receipt.longestWait());
-        json.put("payload_length", unsigned(receipt.payloadLength()));
-        json.put("sequence", unsigned(receipt.sequence()));
-        json.put("r96_digest", receipt.r96Digest().toString());
-        json.put("digest", receipt.digest().toString());
-        json.put("content_address", receipt.digest().toString()); // deprecated
-        json.put("slot", slot);
-        json.put("row", row());
-        json.put("column", column());
-        json.put("witness_head", receipt.witnessHead().toString());
-        json.put("id", id.toString());
-        json.put("chain_head", chainHead);
-        json.put("ok", isGood());
-        if (!isGood()) {
-            json.put("reason", verdict());
-        }
-        return json;
+    public String json() {
+        record Place(long record, long offset) {}
+        record Format(int version, int suite, String suiteName, int flags, boolean phi) {}
+        record Schedule(int budget, int phase, long cycle, int fairnessSpread, int longestWait) {}
+        record Content(BigInteger payloadLength, BigInteger sequence, Digest r96Digest, Digest digest) {}
+        record Placement(int slot, int row, int column) {}
+        record Chain(Digest witnessHead, Digest id, String chainHead, boolean isOk, String reason) {}
+        final Receipt r = receipt;
+        return Json.merged(
+                new Place(number, offset),
+                envelope,
+                new Format(r.version(), r.suite(), suiteLabel(), r.flags(), r.phi()),
+                new Schedule(r.budget(), r.phase(), r.cycle(), r.fairnessSpread(), r.longestWait()),
+                new Content(unsigned(r.payloadLength()), unsigned(r.sequence()), r.r96Digest(), r.digest()),
+                new Placement(slot, row(), column()),
+                new Chain(r.witnessHead(), id, chainHead, isGood(), isGood() ? null : verdict()));
     }
 
     private String suiteLabel() {

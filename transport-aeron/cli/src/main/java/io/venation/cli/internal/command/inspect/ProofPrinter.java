@@ -24,12 +24,11 @@ import io.venation.node.Certificate;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,6 +39,8 @@ import java.util.stream.Stream;
  * @param trust   of these members, for a receipt.
  */
 public record ProofPrinter(Console console, String name, boolean json, Set<Digest> members, Epoch.Trust trust) {
+    private static final Map<String, Boolean> OK = Map.of("ok", true);
+
     /** Returns a length that no proof with these first bytes exceeds. */
     public static int lengthLimit(final byte... firstBytes) {
         return MessageProof.isProof(firstBytes) ? MessageProof.LENGTH_LIMIT : MapProof.LENGTH_LIMIT;
@@ -127,44 +128,32 @@ public record ProofPrinter(Console console, String name, boolean json, Set<Diges
         final CommandResult applied = proven.applied();
         final String command = HexFormat.of().formatHex(applied.command());
         final String result = HexFormat.of().formatHex(applied.result());
-        final List<String> signers = proven.certificate().signatures().stream()
-                .map(vote -> NodeId.of(vote.node()).toString())
-                .toList();
+        final List<Signer> signers = signers(proven.certificate());
         if (json) {
-            final Map<String, Object> object = new LinkedHashMap<>();
-            object.put("ok", true);
-            object.put("ledger_id", proven.network().toString());
-            object.put("height", applied.height());
-            object.put("command_hex", command);
-            object.put("result_hex", result);
-            object.put("nodes", signers.stream().map(id -> Map.of("id", id)).toList());
-            console.line(Json.of(object));
+            record Commit(Digest ledgerId, long height, String commandHex, String resultHex, List<Signer> nodes) {}
+            console.line(Json.merged(OK, new Commit(proven.network(), applied.height(), command, result, signers)));
             return;
         }
         console.line("ledger %s at height %d: command %s, result %s"
                 .formatted(proven.network(), applied.height(), command, result));
-        signers.forEach(id -> console.line("signed by member " + id));
+        signers.forEach(signer -> console.line("signed by member " + signer.id));
     }
 
     private void print(final Evidence proven) {
-        final String node = NodeId.of(proven.liar()).toString();
-        console.line(
-                json
-                        ? Json.of(Map.of("ok", true, "id", node, "lie", proven.lie()))
-                        : "node " + node + " has lied: " + proven.lie());
+        final NodeId node = NodeId.of(proven.liar());
+        if (json) {
+            record Lie(NodeId id, String lie) {}
+            console.line(Json.merged(OK, new Lie(node, proven.lie())));
+        } else {
+            console.line("node " + node + " has lied: " + proven.lie());
+        }
     }
 
     private void print(final FrameProof proven) {
         if (json) {
-            final Map<String, Object> object = new LinkedHashMap<>();
-            object.put("ok", true);
-            object.put("stream", proven.streamId().toString());
-            object.put("sequence", proven.sequence());
-            object.put("digest", proven.digest().toString());
-            object.put("bytes", proven.payload().length);
-            object.put("data", Base64.getEncoder().encodeToString(proven.payload()));
-            object.put("nodes", signers(proven.nodes()));
-            console.line(Json.of(object));
+            record Frame(UUID stream, long sequence, Digest digest, @Json.Inline Signed payload) {}
+            final Signed payload = new Signed(proven.payload(), signers(proven.nodes()));
+            console.line(Json.merged(OK, new Frame(proven.streamId(), proven.sequence(), proven.digest(), payload)));
             return;
         }
         console.line("frame %d of stream %s: %d bytes, digest %s"
@@ -175,17 +164,11 @@ public record ProofPrinter(Console console, String name, boolean json, Set<Diges
     private void print(final MessageProof proven) {
         final int length = proven.data().remaining();
         if (json) {
-            final Map<String, Object> object = new LinkedHashMap<>();
-            object.put("ok", true);
-            object.put("stream", proven.streamId().toString());
-            object.put("number", proven.number());
-            object.put("time_ms", proven.timeMs());
-            object.put("bytes", length);
-            object.put(
-                    "data",
-                    UTF_8.decode(Base64.getEncoder().encode(proven.data())).toString());
-            object.put("nodes", signers(proven.nodes()));
-            console.line(Json.of(object));
+            record Message(UUID stream, long number, long timeMs, @Json.Inline Signed payload) {}
+            final byte[] data = new byte[length];
+            proven.data().get(data);
+            final Signed payload = new Signed(data, signers(proven.nodes()));
+            console.line(Json.merged(OK, new Message(proven.streamId(), proven.number(), proven.timeMs(), payload)));
             return;
         }
         console.line("message %d of stream %s: %d bytes, written %s"
@@ -193,9 +176,22 @@ public record ProofPrinter(Console console, String name, boolean json, Set<Diges
         printSigners(proven.nodes());
     }
 
-    private static List<?> signers(final List<FrameProof.Signer> nodes) {
-        return nodes.stream()
-                .map(node -> Map.of("id", node.id().toString(), "time_ms", node.timeMs()))
+    /** Only the sites of a link sign a time. */
+    private record Signer(NodeId id, Long timeMs) {}
+
+    private record Signed(int bytes, byte[] data, List<Signer> nodes) {
+        Signed(final byte[] data, final List<Signer> nodes) {
+            this(data.length, data, nodes);
+        }
+    }
+
+    private static List<Signer> signers(final List<FrameProof.Signer> nodes) {
+        return nodes.stream().map(node -> new Signer(node.id(), node.timeMs())).toList();
+    }
+
+    private static List<Signer> signers(final Certificate certificate) {
+        return certificate.signatures().stream()
+                .map(vote -> new Signer(NodeId.of(vote.node()), null))
                 .toList();
     }
 
@@ -208,18 +204,10 @@ public record ProofPrinter(Console console, String name, boolean json, Set<Diges
     private void print(final DeliveryProof proven) {
         final Certificate certificate = proven.certificate();
         if (json) {
-            final Map<String, Object> object = new LinkedHashMap<>();
-            object.put("ok", true);
-            object.put("network", certificate.statement().network().toString());
-            object.put("id", certificate.statement().slot().toString());
-            object.put("bytes", proven.data().length);
-            object.put("data", Base64.getEncoder().encodeToString(proven.data()));
-            object.put(
-                    "nodes",
-                    certificate.signatures().stream()
-                            .map(vote -> Map.of("id", NodeId.of(vote.node()).toString()))
-                            .toList());
-            console.line(Json.of(object));
+            record Delivery(Digest network, Digest id, @Json.Inline Signed payload) {}
+            final Signed payload = new Signed(proven.data(), signers(certificate));
+            console.line(Json.merged(
+                    OK, new Delivery(certificate.statement().network(), certificate.statement().slot(), payload)));
             return;
         }
         console.line(
@@ -245,34 +233,18 @@ public record ProofPrinter(Console console, String name, boolean json, Set<Diges
         final String key = MapKeyText.word(proven.key());
         final String value = proven.value() == null ? null : RawText.decode(proven.value());
         if (json) {
-            final Map<String, Object> object = new LinkedHashMap<>();
-            object.put("ok", true);
-            object.put("network", network);
-            if (ledger != null) {
-                object.put("ledger", ledger);
-            }
-            object.put("key", RawText.decode(proven.key()));
-            object.put("key_hex", MapKeyText.hex(proven.key()));
-            object.put("value", value);
-            object.put("height", state.height());
-            object.put("time_ms", state.logTimeMs());
-            object.put(
-                    "nodes",
-                    certificate.signatures().stream()
-                            .map(vote -> Map.of("id", NodeId.of(vote.node()).toString()))
-                            .toList());
-            object.put(
-                    "recoveries",
-                    chain.stream()
-                            .map(MapProof::state)
-                            .flatMap(ProofPrinter::recoveries)
-                            .map(recovery -> Map.of(
-                                    "height",
-                                    recovery.state().height(),
-                                    "id",
-                                    NodeId.of(recovery.node()).toString()))
-                            .toList());
-            console.line(Json.of(object));
+            record Entry(String network, String ledger, String key, String keyHex, String value) {}
+            record Recovered(long height, NodeId id) {}
+            record State(long height, long timeMs, List<Signer> nodes, List<Recovered> recoveries) {}
+            final List<Recovered> recoveries = chain.stream()
+                    .map(MapProof::state)
+                    .flatMap(ProofPrinter::recoveries)
+                    .map(recovery -> new Recovered(recovery.state().height(), NodeId.of(recovery.node())))
+                    .toList();
+            console.line(Json.merged(
+                    OK,
+                    new Entry(network, ledger, RawText.decode(proven.key()), MapKeyText.hex(proven.key()), value),
+                    new State(state.height(), state.logTimeMs(), signers(certificate), recoveries)));
             return;
         }
         console.line("ledger %sof network %s at height %d, %s: %s"

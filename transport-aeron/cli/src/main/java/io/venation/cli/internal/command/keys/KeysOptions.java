@@ -5,13 +5,14 @@ import io.venation.cli.Console;
 import io.venation.cli.Json;
 import io.venation.cli.internal.option.PasswordOption;
 import io.venation.security.KeyDirectory;
+import io.venation.security.NodeId;
 import io.venation.security.NodeKey;
 import io.venation.security.Permission;
 import io.venation.security.TrustedNode;
 import io.venation.security.TrustedNodes;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Mixin;
@@ -102,12 +103,10 @@ public final class KeysOptions {
     }
 
     void print(final TrustedNode node) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", node.name());
-        fields.put("node", node.id().toString());
-        fields.put(
-                "allow", node.permissions().stream().map(Permission::toString).toList());
-        fields.put("address", node.address().isEmpty() ? null : node.address());
-        console().line(json ? Json.of(fields) : node.toString());
+        record Trusted(String name, NodeId node, List<String> allow, String address) {}
+        final List<String> allow =
+                node.permissions().stream().map(Permission::toString).toList();
+        final String address = node.address().isEmpty() ? null : node.address();
+        console().line(json ? Json.of(new Trusted(node.name(), node.id(), allow, address)) : node.toString());
     }
 }

@@ -1,23 +1,19 @@
 package io.venation.cli.internal.command.ledger;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Console;
 import io.venation.cli.Json;
 import io.venation.cli.RawText;
 import io.venation.cli.VenationMain;
-import io.venation.cli.internal.text.NodeStatusText;
+import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.NodeClient;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.OrderedMap;
 import io.venation.ledger.WriteConflict;
 import io.venation.receipt.Digest;
-import io.venation.security.NodeId;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,7 +59,7 @@ public final class LedgerConflictsCommand implements Callable<Integer> {
             if (taken != null) {
                 take(client, map, find(conflicts));
             } else {
-                final List<Map<?, ?>> nodes = NodeStatusText.nodes(JSON.std.mapFrom(client.status()));
+                final List<NodeReport.Node> nodes = NodeReport.of(client).nodes();
                 conflicts.forEach(conflict -> print(conflict, writer(conflict, nodes)));
             }
         }
@@ -104,14 +100,14 @@ public final class LedgerConflictsCommand implements Callable<Integer> {
     }
 
     /** Returns the address of the node that has made a write, or the digits of its id if the network has forgotten it. */
-    private static String writer(final WriteConflict conflict, final List<Map<?, ?>> nodes) {
+    private static String writer(final WriteConflict conflict, final List<NodeReport.Node> nodes) {
         final Digest writer = conflict.writer();
         return nodes.stream()
                 .filter(each -> {
-                    final Digest id = NodeId.parse(each.get("node").toString()).digest();
+                    final Digest id = each.node().digest();
                     return id.word0() == writer.word0() && id.word1() == writer.word1();
                 })
-                .map(each -> each.get("address").toString())
+                .map(NodeReport.Node::address)
                 .findFirst()
                 .orElse(writer.toString().substring(0, 32));
     }
@@ -122,14 +118,8 @@ public final class LedgerConflictsCommand implements Callable<Integer> {
         final String key = RawText.decode(conflict.key());
         final String value = conflict.value() == null ? null : RawText.decode(conflict.value());
         if (json) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("key", key);
-            fields.put("value", value);
-            fields.put("entry", RawText.decode(conflict.entryKey()));
-            if (writer != null) {
-                fields.put("node", writer);
-            }
-            console.line(Json.of(fields));
+            record Conflict(String key, String value, String entry, String node) {}
+            console.line(Json.of(new Conflict(key, value, RawText.decode(conflict.entryKey()), writer)));
         } else if (writer == null) {
             console.line(value == null ? key + " is deleted" : key + " is " + value);
         } else {

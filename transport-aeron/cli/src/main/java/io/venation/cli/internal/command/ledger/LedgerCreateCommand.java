@@ -1,18 +1,15 @@
 package io.venation.cli.internal.command.ledger;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.Console;
 import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.RunningNodeOption;
-import io.venation.cli.internal.text.NodeStatusText;
+import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.NodeClient;
 import io.venation.ledger.Epoch;
 import io.venation.security.NodeId;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,17 +71,13 @@ public final class LedgerCreateCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         final int missingCount;
         try (NodeClient client = node.connect()) {
-            final List<NodeId> ids =
-                    LedgerMembersCommand.find(members, trust, NodeStatusText.nodes(JSON.std.mapFrom(client.status())));
+            final List<NodeId> ids = LedgerMembersCommand.find(members, trust, NodeReport.of(client));
             missingCount = client.createLedger(name, ids, trust);
         }
         final Console console = Console.of(spec);
         if (json) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("ok", missingCount == 0);
-            fields.put("ledger", name);
-            fields.put("missing_signers", missingCount);
-            console.line(Json.of(fields));
+            record Created(boolean isOk, String ledger, int missingSigners) {}
+            console.line(Json.of(new Created(missingCount == 0, name, missingCount)));
         } else if (missingCount == 0) {
             console.line("ledger " + name + " works. Select it with --ledger " + name);
         }

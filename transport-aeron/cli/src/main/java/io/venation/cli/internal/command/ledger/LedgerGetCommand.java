@@ -11,8 +11,6 @@ import io.venation.ledger.MapProof;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -82,14 +80,7 @@ public final class LedgerGetCommand implements Callable<Integer> {
         final byte[] bytes = isProvisional ? provisional.get(keyBytes) : found.value();
         final String value = bytes == null ? null : RawText.decode(bytes);
         if (json) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("key", key);
-            fields.put("value", value);
-            fields.put("height", height);
-            if (isProvisional) {
-                fields.put("provisional", true);
-            }
-            console.line(Json.of(fields));
+            console.line(Json.of(new LedgerText.Entry(key, value, height, isProvisional ? true : null)));
         } else if (value != null) {
             console.line(value + (isProvisional ? "  provisional" : ""));
         }

@@ -7,10 +7,9 @@ import io.venation.cli.internal.option.RunningNodeOption;
 import io.venation.host.NodeClient;
 import io.venation.host.VenationNode;
 import io.venation.ledger.LedgerDefinition;
+import io.venation.receipt.Digest;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,13 +53,10 @@ public final class LedgerListCommand implements Callable<Integer> {
         }
         for (final LedgerDefinition each : all) {
             final List<Integer> ports = VenationNode.portOffsets(each);
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("ledger", each.name());
-            fields.put("port_offsets", ports);
-            fields.put("id", each.id().toString());
+            record Listed(String ledger, List<Integer> portOffsets, Digest id) {}
             console.line(
                     json
-                            ? Json.of(fields)
+                            ? Json.of(new Listed(each.name(), ports, each.id()))
                             : "%-16s  %-12s  %s"
                                     .formatted(
                                             each.name(),

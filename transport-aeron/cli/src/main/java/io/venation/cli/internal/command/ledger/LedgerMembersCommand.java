@@ -1,11 +1,11 @@
 package io.venation.cli.internal.command.ledger;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Console;
 import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.process.Terminal;
+import io.venation.cli.internal.text.NodeReport;
 import io.venation.cli.internal.text.NodeStatusText;
 import io.venation.host.NodeClient;
 import io.venation.ledger.Epoch;
@@ -13,10 +13,8 @@ import io.venation.ledger.StateProof;
 import io.venation.security.NodeId;
 import java.io.IOException;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -94,13 +92,11 @@ public final class LedgerMembersCommand implements Callable<Integer> {
                     spec.commandLine(), next.size() + " nodes: at most " + Epoch.MEMBER_LIMIT + " can keep the ledger");
         }
         final StateProof proof;
-        final Map<String, Object> status;
+        final NodeReport status;
         final int missingCount;
         try (NodeClient client = node.connect()) {
-            status = JSON.std.mapFrom(client.status());
-            missingCount = approve
-                    ? approve(client, status)
-                    : next.isEmpty() ? 0 : replaceMembers(client, NodeStatusText.nodes(status));
+            status = NodeReport.of(client);
+            missingCount = approve ? approve(client, status) : next.isEmpty() ? 0 : replaceMembers(client, status);
             proof = client.state(false); // the members of a later epoch may not have the state yet
         }
         print(proof, status);
@@ -114,27 +110,16 @@ public final class LedgerMembersCommand implements Callable<Integer> {
         return VenationMain.EXIT_OK;
     }
 
-    /** Returns the changes that wait for more signatures. */
-    private static List<Map<?, ?>> changes(final Map<String, Object> status) {
-        return ((List<?>) status.get("changes"))
-                .stream().<Map<?, ?>>map(change -> (Map<?, ?>) change).toList();
-    }
-
-    private static List<NodeId> members(final Map<?, ?> change) {
-        return ((List<?>) change.get("members"))
-                .stream().map(member -> NodeId.parse(member.toString())).toList();
-    }
-
-    private static String describe(final Map<?, ?> change, final Map<String, Object> status) {
-        return String.join(", ", LedgerRecoverCommand.names(members(change), NodeStatusText.nodes(status))) + " (trust "
-                + change.get("trust") + "), signed by "
-                + ((List<?>) change.get("signers")).size() + " of " + change.get("needed_signers");
+    private static String describe(final NodeReport.Change change, final NodeReport status) {
+        return String.join(", ", status.names(change.members())) + " (trust "
+                + change.trust().name().toLowerCase(Locale.ROOT) + "), signed by "
+                + change.signers().size() + " of " + change.neededSigners();
     }
 
     /** Signs the change of another member. Returns how many more members must do so. */
-    private int approve(final NodeClient client, final Map<String, Object> status) throws IOException {
-        final List<Map<?, ?>> open = changes(status).stream()
-                .filter(change -> !((List<?>) change.get("signers")).contains(status.get("node")))
+    private int approve(final NodeClient client, final NodeReport status) throws IOException {
+        final List<NodeReport.Change> open = status.changes().stream()
+                .filter(change -> !change.signers().contains(status.node()))
                 .toList();
         if (open.size() != 1) {
             throw new CommandFailure(
@@ -145,22 +130,20 @@ public final class LedgerMembersCommand implements Callable<Integer> {
                                     + " changes wait for a signature. Choose one, and name its members: venation ledger"
                                     + " members NODE…" + node.arguments());
         }
-        final Map<?, ?> change = open.getFirst();
+        final NodeReport.Change change = open.getFirst();
         if (!yes) {
             Console.of(spec).error("next members: " + describe(change, status));
             if (!Terminal.confirms(Console.of(spec), "Sign this change? [y/N] ")) {
                 throw new CommandFailure("nothing was signed. To sign the change without a question: add --yes");
             }
         }
-        return client.replaceMembers(
-                members(change),
-                Epoch.Trust.valueOf(change.get("trust").toString().toUpperCase(Locale.ROOT)));
+        return client.replaceMembers(change.members(), change.trust());
     }
 
-    private int replaceMembers(final NodeClient client, final List<Map<?, ?>> nodes) throws IOException {
+    private int replaceMembers(final NodeClient client, final NodeReport status) throws IOException {
         final Epoch.Trust nextTrust =
                 trust == null ? signers(client.state(false)).trust() : trust;
-        final List<NodeId> named = find(next, nextTrust, nodes);
+        final List<NodeId> named = find(next, nextTrust, status);
         final Epoch present = signers(client.state(false));
         final List<NodeId> own = present.members().stream().map(NodeId::of).toList();
         final List<NodeId> members;
@@ -183,11 +166,8 @@ public final class LedgerMembersCommand implements Callable<Integer> {
     }
 
     /** Finds the members that a user has named, and checks their number. */
-    static List<NodeId> find(final List<String> names, final Epoch.Trust trust, final List<Map<?, ?>> nodes) {
-        final List<NodeId> members = names.stream()
-                .map(name -> NodeStatusText.find(nodes, name))
-                .distinct()
-                .toList();
+    static List<NodeId> find(final List<String> names, final Epoch.Trust trust, final NodeReport status) {
+        final List<NodeId> members = names.stream().map(status::find).distinct().toList();
         if (!trust.allows(members.size())) {
             throw new CommandFailure(members.size() + " nodes: "
                     + (trust == Epoch.Trust.NOBODY
@@ -201,49 +181,31 @@ public final class LedgerMembersCommand implements Callable<Integer> {
         return proof.check().signers(proof.state());
     }
 
-    private void print(final StateProof proof, final Map<String, Object> status) {
+    private void print(final StateProof proof, final NodeReport status) {
         final Console console = Console.of(spec);
-        final List<Map<?, ?>> nodes = NodeStatusText.nodes(status);
-        final List<Map<String, Object>> members = signers(proof).members().stream()
-                .map(member -> member(NodeId.of(member).toString(), nodes))
+        record Member(NodeId node, String address, String zone, String state) {}
+        final List<Member> members = signers(proof).members().stream()
+                .map(NodeId::of)
+                .map(id -> status.withId(id)
+                        .map(known -> new Member(id, known.address(), known.zone(), known.stateText()))
+                        .orElse(new Member(id, "", "", "gone")))
                 .toList();
         if (json) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("epoch", proof.state().epoch());
-            fields.put("trust", signers(proof).trust().name().toLowerCase(Locale.ROOT));
-            fields.put("members", members);
-            fields.put("changes", status.get("changes"));
-            fields.put(NodeStatusText.BLOCKED_UDP, NodeStatusText.blockedUdp(status));
-            console.line(Json.of(fields));
+            record Members(long epoch, Epoch.Trust trust, List<Member> members) {}
+            record Pending(List<NodeReport.Change> changes, List<NodeReport.Blocked> blockedUdp) {}
+            console.line(Json.merged(
+                    new Members(proof.state().epoch(), signers(proof).trust(), members),
+                    new Pending(status.changes(), status.blockedUdp())));
             return;
         }
         console.line("%-16s  %-22s  %-12s  %s".formatted("node", "address", "zone", "state"));
-        for (final Map<String, Object> member : members) {
+        for (final Member member : members) {
             console.line("%-16s  %-22s  %-12s  %s"
-                    .formatted(
-                            NodeStatusText.shorten(member.get("node").toString()),
-                            member.get("address"),
-                            member.get("zone"),
-                            member.get("state")));
+                    .formatted(NodeStatusText.shorten(member.node), member.address, member.zone, member.state));
         }
         if (next.isEmpty() && !approve) {
-            changes(status).forEach(change -> console.line("proposed members: " + describe(change, status)));
+            status.changes().forEach(change -> console.line("proposed members: " + describe(change, status)));
         }
-        NodeStatusText.blockedUdp(status)
-                .forEach(blocked -> console.error(blocked.get("message").toString()));
-    }
-
-    /** Describes a member. The network forgets a node that has been gone for a week. */
-    private static Map<String, Object> member(final String id, final List<Map<?, ?>> nodes) {
-        final Map<?, ?> known = nodes.stream()
-                .filter(each -> id.equals(each.get("node")))
-                .findFirst()
-                .orElse(Map.of("address", "", "zone", "", "state", "gone"));
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("node", id);
-        for (final String name : List.of("address", "zone", "state")) {
-            fields.put(name, known.get(name));
-        }
-        return fields;
+        status.blockedUdp().forEach(blocked -> console.error(blocked.message()));
     }
 }

@@ -1,21 +1,18 @@
 package io.venation.cli.internal.command.ledger;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Console;
 import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.process.Terminal;
-import io.venation.cli.internal.text.NodeStatusText;
+import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.NodeClient;
 import io.venation.host.NodeClient.RecoveryPlan;
 import io.venation.ledger.Epoch;
 import io.venation.security.NodeId;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,15 +71,14 @@ public final class LedgerRecoverCommand implements Callable<Integer> {
                     spec.commandLine(),
                     next.size() + " nodes: at most " + Epoch.STRANGER_LIMIT + " can keep the ledger");
         }
-        final List<Map<?, ?>> nodes;
+        final NodeReport status;
         List<NodeId> members;
         try (NodeClient client = node.connect()) {
-            nodes = NodeStatusText.nodes(JSON.std.mapFrom(client.status()));
-            members =
-                    next.stream().map(name -> NodeStatusText.find(nodes, name)).toList();
+            status = NodeReport.of(client);
+            members = next.stream().map(status::find).toList();
             if (!yes) {
                 final RecoveryPlan plan = client.recover(members, false);
-                print(plan, nodes, false);
+                print(plan, status, false);
                 members = plan.members();
             }
         }
@@ -90,24 +86,19 @@ public final class LedgerRecoverCommand implements Callable<Integer> {
             throw new CommandFailure("nothing was changed. To recover the ledger without a question: add --yes");
         }
         try (NodeClient client = node.connect()) { // the first connection can end before the answer
-            print(client.recover(members, true), nodes, true);
+            print(client.recover(members, true), status, true);
         }
         return VenationMain.EXIT_OK;
     }
 
-    private void print(final RecoveryPlan plan, final List<Map<?, ?>> nodes, final boolean isDone) {
+    private void print(final RecoveryPlan plan, final NodeReport status, final boolean isDone) {
         final Console console = Console.of(spec);
-        final List<String> members = names(plan.members(), nodes);
-        final List<String> lost = names(plan.lost(), nodes);
+        final List<String> members = status.names(plan.members());
+        final List<String> lost = status.names(plan.lost());
         final String time = Instant.ofEpochMilli(plan.timeMs()).toString();
         if (json) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("recovered", isDone);
-            fields.put("height", plan.height());
-            fields.put("time", time);
-            fields.put("members", members);
-            fields.put("off", lost);
-            console.line(Json.of(fields));
+            record Plan(boolean isRecovered, long height, String time, List<String> members, List<String> off) {}
+            console.line(Json.of(new Plan(isDone, plan.height(), time, members, lost)));
         } else if (isDone) {
             console.line("recovered at height " + plan.height() + ". Members: " + String.join(", ", members));
         } else {
@@ -115,17 +106,5 @@ public final class LedgerRecoverCommand implements Callable<Integer> {
             console.line("next members: " + String.join(", ", members));
             console.line("keep these members off until the ledger is recovered: " + String.join(", ", lost));
         }
-    }
-
-    /** Returns the addresses of nodes, or the ids of those that the network has forgotten. */
-    static List<String> names(final List<NodeId> ids, final List<Map<?, ?>> nodes) {
-        return ids.stream()
-                .map(id -> nodes.stream()
-                        .filter(each -> id.toString().equals(each.get("node")))
-                        .map(each -> each.get("address").toString())
-                        .filter(address -> !address.isEmpty())
-                        .findFirst()
-                        .orElse(id.toString()))
-                .toList();
     }
 }

@@ -7,8 +7,6 @@ import io.venation.cli.VenationMain;
 import io.venation.host.NodeClient;
 import io.venation.ledger.CertifiedMap;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -68,13 +66,7 @@ public final class LedgerScanCommand implements Callable<Integer> {
 
     private void print(final Console console, final String key, final String value, final boolean isProvisional) {
         if (json) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("key", key);
-            fields.put("value", value);
-            if (isProvisional) {
-                fields.put("provisional", true);
-            }
-            console.line(Json.of(fields));
+            console.line(Json.of(new LedgerText.Entry(key, value, null, isProvisional ? true : null)));
         } else {
             console.line(key + "  " + value + (isProvisional ? "  provisional" : ""));
         }

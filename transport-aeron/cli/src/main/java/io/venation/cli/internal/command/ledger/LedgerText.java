@@ -1,13 +1,12 @@
 package io.venation.cli.internal.command.ledger;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Console;
 import io.venation.cli.Json;
 import io.venation.cli.RawText;
 import io.venation.cli.internal.option.RunningNodeOption;
 import io.venation.cli.internal.process.Signals;
-import io.venation.cli.internal.text.NodeStatusText;
+import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.NodeClient;
 import io.venation.host.NodeClient.Submission;
 import io.venation.ledger.CertifiedMap;
@@ -16,7 +15,6 @@ import io.venation.ledger.ProvisionalWrites;
 import io.venation.tree.TreeNodeLayout;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -105,6 +103,9 @@ public final class LedgerText {
         }
     }
 
+    /** Contains an entry of the map for {@code --json}. The value of a deleted key is null, and so is each unknown fact. */
+    record Entry(String key, String value, Long height, Boolean isProvisional) {}
+
     /** Changes the map without a majority, and prints how many nodes know it. A value that is null deletes the key. */
     static void putProvisional(
             final CommandSpec spec,
@@ -118,15 +119,11 @@ public final class LedgerText {
         final int nodeCount;
         try (NodeClient client = node.connect()) {
             knownCount = client.putProvisional(keyBytes, value);
-            nodeCount = NodeStatusText.nodes(JSON.std.mapFrom(client.status())).size();
+            nodeCount = NodeReport.of(client).nodes().size();
         }
         if (json) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("ok", true);
-            fields.put("provisional", true);
-            fields.put("known", knownCount);
-            fields.put("nodes", nodeCount);
-            Console.of(spec).line(Json.of(fields));
+            record Written(boolean isOk, boolean isProvisional, int known, int nodes) {}
+            Console.of(spec).line(Json.of(new Written(true, true, knownCount, nodeCount)));
         } else {
             Console.of(spec).line(provisional(knownCount, nodeCount));
         }
@@ -176,11 +173,8 @@ public final class LedgerText {
         final long height = submission.outcome().height();
         final double ms = submission.durationNs() / 1e6;
         if (json) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("ok", isDone);
-            fields.put("height", height);
-            fields.put("ms", ms);
-            Console.of(spec).line(Json.of(fields));
+            record Submitted(boolean isOk, long height, double ms) {}
+            Console.of(spec).line(Json.of(new Submitted(isDone, height, ms)));
         } else if (isDone) {
             Console.of(spec).line("height %d, %.0f ms".formatted(height, ms));
         }

@@ -12,7 +12,6 @@ import io.venation.receipt.Digest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -120,11 +119,7 @@ public final class LedgerWatchCommand implements Callable<Integer> {
 
     private void print(final Console console, final String key, final String value) {
         if (json) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("key", key);
-            fields.put("value", value);
-            fields.put("height", state.height());
-            console.line(Json.of(fields));
+            console.line(Json.of(new LedgerText.Entry(key, value, state.height(), null)));
         } else {
             console.line(value == null ? "delete  " + key : "put  " + key + "  " + value);
         }

@@ -14,8 +14,6 @@ import io.venation.message.ControlledMessageHandler;
 import io.venation.message.MessageHeader;
 import io.venation.store.StoreException;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
@@ -237,11 +235,7 @@ final class AeronPublishing {
     }
 
     static String json(final long messageCount, final long byteCount, final long unconfirmedCount, final long next) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("messages", messageCount);
-        fields.put("bytes", byteCount);
-        fields.put("unconfirmed", unconfirmedCount);
-        fields.put("next", next);
-        return Json.of(fields);
+        record Published(long messages, long bytes, long unconfirmed, long next) {}
+        return Json.of(new Published(messageCount, byteCount, unconfirmedCount, next));
     }
 }

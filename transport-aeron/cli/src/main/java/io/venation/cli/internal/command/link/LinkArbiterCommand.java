@@ -14,8 +14,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -68,15 +67,11 @@ public final class LinkArbiterCommand extends StorageCommand {
     }
 
     private void print(final ArbiterRecord record) {
-        final List<Object> streams = new ArrayList<>();
+        record Row(UUID epochId, int inSyncSites, String name) {}
+        record Report(boolean isPaused, List<Row> streams) {}
+        final List<Row> streams = new ArrayList<>();
         record.rows().forEach((name, row) -> {
-            streams.add(new TreeMap<>(Map.of(
-                    "name",
-                    name,
-                    "epoch_id",
-                    row.epochId().toString(),
-                    "in_sync_sites",
-                    row.members().size())));
+            streams.add(new Row(row.epochId(), row.members().size(), name));
             if (!json()) {
                 console()
                         .line(PrintableText.of(name) + ": "
@@ -89,7 +84,7 @@ public final class LinkArbiterCommand extends StorageCommand {
         console()
                 .line(
                         json()
-                                ? Json.of(new TreeMap<>(Map.of("paused", record.isPaused(), "streams", streams)))
+                                ? Json.of(new Report(record.isPaused(), streams))
                                 : record.rows().isEmpty()
                                         ? "the arbiter records no stream"
                                         : "automatic failover is " + (record.isPaused() ? "paused" : "on"));

@@ -111,8 +111,6 @@ public final class LinkConsumerCommand extends StorageCommand {
     }
 
     private void print(final Map<String, Object> fields, final String text) {
-        final Map<String, Object> all = new TreeMap<>(fields);
-        all.put("name", name);
-        console().line(json() ? Json.of(all) : "consumer " + name + " " + text);
+        console().line(json() ? Json.merged(Map.of("name", name), new TreeMap<>(fields)) : "consumer " + name + " " + text);
     }
 }

@@ -13,9 +13,7 @@ import io.venation.link.internal.scrub.LostFrames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.agrona.concurrent.SystemEpochClock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -45,18 +43,16 @@ public final class LinkGapCommand extends StorageCommand {
                 Gaps.record(directory, isForced, kernels(), SystemEpochClock.INSTANCE) != JournalControl.NOT_DAMAGED;
         try (JournalControl control = JournalControl.open(directory);
                 MessageSearch search = new MessageSearch(directory, control, kernels())) {
-            final List<Object> gaps = new ArrayList<>();
+            final List<Range> gaps = new ArrayList<>();
             for (final LostFrames frames : isRecorded ? lost : List.<LostFrames>of()) {
                 gaps.add(describe(frames, control.content() == StreamContent.MESSAGES ? search : null));
             }
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("recorded", isRecorded);
-            fields.put("epoch", control.state().epoch().number());
-            fields.put("gaps", gaps);
+            record Report(boolean isRecorded, long epoch, List<Range> gaps) {}
             console()
                     .line(
                             json()
-                                    ? Json.of(fields)
+                                    ? Json.of(new Report(
+                                            isRecorded, control.state().epoch().number(), gaps))
                                     : isRecorded
                                             ? "the stream continues in epoch "
                                                     + control.state().epoch().text()
@@ -78,11 +74,12 @@ public final class LinkGapCommand extends StorageCommand {
         return all;
     }
 
-    /** Returns the fields of replaced frames, and prints them unless the output is JSON. A byte stream has no search. */
-    private Map<String, Object> describe(final LostFrames frames, final MessageSearch search) throws IOException {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("first", frames.first());
-        fields.put("next", frames.end());
+    /** Contains replaced frames and, unless they belong to a byte stream, their messages. */
+    private record Range(long first, long next, Long firstMessage, Long nextMessage) {}
+
+    /** Returns replaced frames, and prints them unless the output is JSON. A byte stream has no search. */
+    private Range describe(final LostFrames frames, final MessageSearch search) throws IOException {
+        Range lost = new Range(frames.first(), frames.end(), null, null);
         String text = range("frame", frames.first(), frames.end());
         if (search != null) {
             final long first = search.endBefore(frames.first()).number();
@@ -91,14 +88,13 @@ public final class LinkGapCommand extends StorageCommand {
             final long next = span != null && span.first() < frames.end()
                     ? search.frameFrom(marked).wholeNumber()
                     : marked; // it began in a lost frame
-            fields.put("first_message", first);
-            fields.put("next_message", next);
+            lost = new Range(frames.first(), frames.end(), first, next);
             text += next > first ? ", with " + range("message number", first, next) : "";
         }
         if (!json()) {
             console().line("given up: " + text);
         }
-        return fields;
+        return lost;
     }
 
     private static String range(final String unit, final long first, final long end) {

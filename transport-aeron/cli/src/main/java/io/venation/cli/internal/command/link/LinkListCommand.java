@@ -73,20 +73,14 @@ public final class LinkListCommand extends StorageCommand {
             return count + " " + (count == 1 ? one : many);
         }
 
-        Map<String, Object> fields() {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("name", name);
-            fields.put("running", isRunning);
-            if (status != null) {
-                fields.put("role", status.role().label());
-                fields.put("epoch", status.epoch());
-                fields.put("copies", status.copyCount());
-                fields.put("warnings", status.warnings());
-                fields.put("troubled_sites", troubledSites());
-            } else if (error != null) {
-                fields.put("error", error);
-            }
-            return fields;
+        Record fields() {
+            record Health(String role, long epoch, long copies, List<String> warnings, Map<String, String> troubledSites) {}
+            record Fields(String name, boolean isRunning, @Json.Inline Health health, String error) {}
+            final Health health = status == null
+                    ? null
+                    : new Health(
+                            status.role().label(), status.epoch(), status.copyCount(), status.warnings(), troubledSites());
+            return new Fields(name, isRunning, health, error);
         }
     }
 

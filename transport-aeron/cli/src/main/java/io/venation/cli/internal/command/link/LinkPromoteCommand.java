@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
@@ -148,19 +149,14 @@ public final class LinkPromoteCommand extends StorageCommand {
                                     : result.missing() + ". They are given up"));
         }
         result.warnings().forEach(warning -> console().error("warning: " + prefix + warning));
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("stream", name);
-        fields.put("epoch", result.epoch().number());
-        fields.put("epoch_id", result.epoch().id().toString());
-        fields.put("changed", result.isChanged());
-        fields.put("forced", wasForced);
-        fields.put("alone", isAlone);
-        fields.put("missing", result.missing());
-        fields.put("warnings", result.warnings());
+        record Promoted(String stream, long epoch, UUID epochId, boolean isChanged) {}
+        record Risks(boolean isForced, boolean isAlone, String missing, List<String> warnings) {}
         console()
                 .line(
                         json()
-                                ? Json.of(fields)
+                                ? Json.merged(
+                                        new Promoted(name, result.epoch().number(), result.epoch().id(), result.isChanged()),
+                                        new Risks(wasForced, isAlone, result.missing(), result.warnings()))
                                 : prefix + "this site " + (result.isChanged() ? "is now" : "is already")
                                         + " the original, in epoch "
                                         + result.epoch().text());

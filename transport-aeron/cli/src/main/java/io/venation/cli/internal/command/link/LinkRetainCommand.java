@@ -12,8 +12,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -107,11 +105,8 @@ public final class LinkRetainCommand extends StorageCommand {
     }
 
     private static String json(final RetentionHold hold) {
-        final Map<String, Object> fields = new TreeMap<>(Map.of("sites", hold.sites(), "consumers", hold.consumers()));
-        if (!hold.isEmpty()) {
-            fields.put("upToBytes", hold.bytes());
-        }
-        return Json.of(fields);
+        record Held(List<String> consumers, List<String> sites, @Json.Name("upToBytes") Long upToBytes) {}
+        return Json.of(new Held(hold.consumers(), hold.sites(), hold.isEmpty() ? null : hold.bytes()));
     }
 
     private static String text(final RetentionHold hold) {

@@ -14,9 +14,7 @@ import io.venation.link.internal.site.Repairs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.agrona.concurrent.SystemEpochClock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -67,22 +65,17 @@ public final class LinkVerifyCommand extends StorageCommand {
     }
 
     private void print(final Verification result, final List<ConsumerStatus> consumers, final int repairedCount) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("frames", result.frameCount());
-        fields.put("repaired_segments", repairedCount);
-        fields.put("damaged", result.damaged());
-        fields.put(
-                "damaged_consumers",
-                consumers.stream().map(ConsumerStatus::name).toList());
+        record Report(long frames, int repairedSegments, List<Long> damaged, List<String> damagedConsumers) {}
+        final List<String> names = consumers.stream().map(ConsumerStatus::name).toList();
         final List<String> damage = new ArrayList<>();
         if (!result.damaged().isEmpty()) {
             damage.add(segments(result.damaged().size()) + " damaged");
         }
-        consumers.forEach(consumer -> damage.add("position of consumer " + consumer.name() + " damaged"));
+        names.forEach(name -> damage.add("position of consumer " + name + " damaged"));
         console()
                 .line(
                         json()
-                                ? Json.of(fields)
+                                ? Json.of(new Report(result.frameCount(), repairedCount, result.damaged(), names))
                                 : Amount.frames(result.frameCount()) + " verified, "
                                         + (repairedCount == 0 ? "" : segments(repairedCount) + " repaired, ")
                                         + (damage.isEmpty() ? "no damage" : String.join(", ", damage)));

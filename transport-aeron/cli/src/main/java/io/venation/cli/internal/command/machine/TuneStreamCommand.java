@@ -153,12 +153,8 @@ public abstract class TuneStreamCommand implements Callable<Integer> {
                 .keySet()
                 .forEach(key -> values.put(key.toString(), result.profile().value(key)));
         if (json) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("profile", profile);
-            fields.put("file", file.toString());
-            fields.put("values", values);
-            fields.put("summary", result.summary());
-            console.line(Json.of(fields));
+            record Tuned(String profile, Path file, Map<String, String> values, String summary) {}
+            console.line(Json.of(new Tuned(profile, file, values, result.summary())));
         } else {
             values.forEach((key, value) -> console.line(key + "=" + value));
             console.line(result.summary());

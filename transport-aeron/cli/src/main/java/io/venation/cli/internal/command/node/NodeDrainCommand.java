@@ -1,6 +1,5 @@
 package io.venation.cli.internal.command.node;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cam.StoreLedger;
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Console;
@@ -10,10 +9,11 @@ import io.venation.cli.internal.option.RunningNodeOption;
 import io.venation.cli.internal.process.Progress;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Amount;
-import io.venation.cli.internal.text.NodeStatusText;
+import io.venation.cli.internal.text.NodeReport;
 import io.venation.frame.LatticeFrame;
 import io.venation.host.NodeClient;
 import io.venation.ledger.CertifiedMap;
+import io.venation.overlay.Member;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
 import java.io.IOException;
@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -63,8 +62,8 @@ public final class NodeDrainCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         try (NodeClient client = node.connect()) {
-            final Map<String, Object> status = JSON.std.mapFrom(client.status());
-            final NodeId id = NodeStatusText.find(NodeStatusText.nodes(status), drained);
+            final NodeReport status = NodeReport.of(client);
+            final NodeId id = status.find(drained);
             final Map<Digest, Long> capacities = capacities(client);
             if (capacities.getOrDefault(id.digest(), StoreLedger.LOST) == StoreLedger.LOST) {
                 throw new CommandFailure(
@@ -105,15 +104,16 @@ public final class NodeDrainCommand implements Callable<Integer> {
     }
 
     /** Fails if the other nodes cannot store all copies. */
-    private void requireRoom(final Map<String, Object> status, final NodeId id, final Map<Digest, Long> capacities) {
-        if (!(status.get("store") instanceof final Map<?, ?> store) || !(store.get("frames") instanceof Number)) {
+    private void requireRoom(final NodeReport status, final NodeId id, final Map<Digest, Long> capacities) {
+        final NodeReport.Store store = status.store();
+        if (store == null || store.frames() == null) {
             throw new CommandFailure("the node has not read the ledger yet. Try again");
         }
-        final int copies = ((Number) store.get("copies")).intValue();
-        final long bytes = ((Number) store.get("frames")).longValue() * LatticeFrame.LENGTH;
-        final List<Long> others = NodeStatusText.nodes(status).stream()
-                .filter(each -> List.of("alive", "suspected").contains(each.get("state")))
-                .map(each -> NodeId.parse(each.get("node").toString()))
+        final int copies = store.copies();
+        final long bytes = store.frames() * LatticeFrame.LENGTH;
+        final List<Long> others = status.nodes().stream()
+                .filter(each -> each.state() == Member.State.ALIVE || each.state() == Member.State.SUSPECTED)
+                .map(NodeReport.Node::node)
                 .filter(each -> !each.equals(id))
                 .map(each -> capacities.getOrDefault(each.digest(), 0L))
                 .filter(capacity -> capacity > 0)
@@ -138,7 +138,7 @@ public final class NodeDrainCommand implements Callable<Integer> {
         long left = bytes(shards(client, id));
         final long total = left;
         try (Progress progress = Progress.of(Console.of(spec), "moved", total, json)) {
-            List<Map<?, ?>> shards = shards(client, id);
+            List<NodeReport.Shard> shards = shards(client, id);
             while (!shards.isEmpty() || frameCount(client, id) > 0) {
                 if (!isDrained(client, id)) {
                     throw new CommandFailure(drained + ": another command has cancelled this, or removed the node");
@@ -152,31 +152,20 @@ public final class NodeDrainCommand implements Callable<Integer> {
     }
 
     /** Returns the shards that a node stores, or will store. */
-    private static List<Map<?, ?>> shards(final NodeClient client, final NodeId id) throws IOException {
-        final Map<?, ?> store = (Map<?, ?>) JSON.std.mapFrom(client.status()).get("store");
-        return ((List<?>) store.get("shards"))
-                .stream()
-                        .<Map<?, ?>>map(shard -> (Map<?, ?>) shard)
-                        .filter(shard -> ((List<?>) shard.get("holders")).contains(id.toString())
-                                || id.toString().equals(shard.get("joining")))
-                        .collect(Collectors.toList());
+    private static List<NodeReport.Shard> shards(final NodeClient client, final NodeId id) throws IOException {
+        return NodeReport.of(client).store().shards().stream()
+                .filter(shard -> shard.holders().contains(id) || id.equals(shard.joining()))
+                .toList();
     }
 
     /** Returns how many frames a node has on its disk. After a recovery of the ledger, it can be the only one with some of them. */
     private static long frameCount(final NodeClient client, final NodeId id) throws IOException {
-        return NodeStatusText.nodes(JSON.std.mapFrom(client.status())).stream()
-                .filter(each -> id.toString().equals(each.get("node")))
-                .map(each -> each.get("frames")) // null if the node does not run
-                .filter(Number.class::isInstance)
-                .mapToLong(frames -> ((Number) frames).longValue())
-                .sum();
+        return NodeReport.of(client).withId(id).map(NodeReport.Node::frames).orElse(0L);
     }
 
-    private static long bytes(final List<Map<?, ?>> shards) {
+    private static long bytes(final List<NodeReport.Shard> shards) {
         return shards.stream()
-                .map(shard -> shard.get("frames"))
-                .filter(Number.class::isInstance)
-                .mapToLong(frames -> ((Number) frames).longValue() * LatticeFrame.LENGTH)
+                .mapToLong(shard -> shard.frames() == null ? 0 : shard.frames() * LatticeFrame.LENGTH)
                 .sum();
     }
 }

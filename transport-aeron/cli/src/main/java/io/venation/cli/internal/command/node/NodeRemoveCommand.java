@@ -1,11 +1,10 @@
 package io.venation.cli.internal.command.node;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.Console;
 import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.RunningNodeOption;
-import io.venation.cli.internal.text.NodeStatusText;
+import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.NodeClient;
 import io.venation.security.NodeId;
 import java.io.IOException;
@@ -56,7 +55,7 @@ public final class NodeRemoveCommand implements Callable<Integer> {
         try {
             return NodeId.parse(removed);
         } catch (final IllegalArgumentException e) {
-            return NodeStatusText.find(NodeStatusText.nodes(JSON.std.mapFrom(client.status())), removed);
+            return NodeReport.of(client).find(removed);
         }
     }
 

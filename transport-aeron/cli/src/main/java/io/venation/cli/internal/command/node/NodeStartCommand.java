@@ -17,6 +17,7 @@ import io.venation.cli.internal.process.LinePrinter;
 import io.venation.cli.internal.process.ParentProcess;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.CommandMetrics;
+import io.venation.cli.internal.text.NodeReport;
 import io.venation.cli.internal.text.NodeStatusText;
 import io.venation.host.Invitation;
 import io.venation.host.LowPriority;
@@ -32,9 +33,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -287,16 +286,7 @@ public final class NodeStartCommand implements Callable<Integer> {
     }
 
     private void print(final LinePrinter printer, final Broadcast broadcast) {
-        final String origin = NodeStatusText.name(broadcast.origin());
-        final String text = new String(broadcast.data(), UTF_8);
-        if (json) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("origin", origin);
-            fields.put("id", broadcast.id().toString());
-            fields.put("text", text);
-            printer.line(Json.of(fields));
-        } else {
-            printer.line(NodeStatusText.shorten(origin) + "  " + text);
-        }
+        final NodeReport.Message message = NodeReport.Message.of(null, broadcast);
+        printer.line(json ? Json.of(message) : NodeStatusText.shorten(message.origin()) + "  " + message.text());
     }
 }

@@ -1,14 +1,13 @@
 package io.venation.cli.internal.command.node;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.Console;
+import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.RunningNodeOption;
+import io.venation.cli.internal.text.NodeReport;
 import io.venation.cli.internal.text.NodeStatusText;
 import io.venation.host.NodeClient;
 import java.io.IOException;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -43,37 +42,37 @@ public final class NodeStatusCommand implements Callable<Integer> {
             console.line(status);
             return VenationMain.EXIT_OK;
         }
-        final Map<String, Object> fields = JSON.std.mapFrom(status);
+        final NodeReport report = Json.parse(NodeReport.class, status);
         console.line("%-16s  %-22s  %-12s  %-9s  %s".formatted("node", "address", "zone", "state", "round trip"));
-        for (final Map<?, ?> member : NodeStatusText.nodes(fields)) {
+        for (final NodeReport.Node member : report.nodes()) {
             console.line("%-16s  %-22s  %-12s  %-9s  %s"
                     .formatted(
-                            NodeStatusText.shorten(member.get("node").toString()),
-                            member.get("address"),
-                            member.get("zone"),
-                            member.get("state"),
-                            member.get("node").equals(fields.get("node")) ? "this node" : connection(member)));
+                            NodeStatusText.shorten(member.node()),
+                            member.address(),
+                            member.zone(),
+                            member.stateText(),
+                            member.node().equals(report.node()) ? "this node" : connection(member)));
         }
-        for (final Map<?, ?> member : NodeStatusText.nodes(fields)) {
-            final String conduct = NodeStatusText.conduct(member);
+        for (final NodeReport.Node member : report.nodes()) {
+            final String conduct = member.conduct();
             if (conduct != null) {
-                console.line("node " + NodeStatusText.shorten(member.get("node").toString()) + " " + conduct);
+                console.line("node " + NodeStatusText.shorten(member.node()) + " " + conduct);
             }
         }
-        NodeStatusText.blockedUdp(fields).forEach(blocked -> console.line("ledger: " + blocked.get("message")));
-        if (fields.get("access") != null) {
-            console.line("public network: " + fields.get("access"));
+        report.blockedUdp().forEach(blocked -> console.line("ledger: " + blocked.message()));
+        if (report.access() != null) {
+            console.line("public network: " + report.access());
         }
-        if (fields.get("store") instanceof final Map<?, ?> store) {
-            console.line("store: " + store.get("summary"));
-            ((List<?>) store.get("warnings")).forEach(warning -> console.line("store: " + warning));
+        if (report.store() instanceof final NodeReport.Store store) {
+            console.line("store: " + store.summary());
+            store.warnings().forEach(warning -> console.line("store: " + warning));
         }
         return VenationMain.EXIT_OK;
     }
 
-    private static String connection(final Map<?, ?> member) {
-        return member.get("round_trip_seconds") instanceof final Number seconds
-                ? Math.round(seconds.doubleValue() * 1e5) / 1e2 + " ms"
-                : Objects.toString(member.get("problem"), "");
+    private static String connection(final NodeReport.Node member) {
+        return member.roundTripSeconds() != null
+                ? Math.round(member.roundTripSeconds() * 1e5) / 1e2 + " ms"
+                : Objects.toString(member.problem(), "");
     }
 }

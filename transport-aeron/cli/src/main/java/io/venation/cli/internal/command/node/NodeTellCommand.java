@@ -16,8 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -97,16 +96,11 @@ public final class NodeTellCommand implements Callable<Integer> {
         final int count = delivery.deliveredCount();
         final Console console = Console.of(spec);
         if (json) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("delivered", count);
-            fields.put("nodes", delivery.liveCount());
-            fields.put("ms", delivery.durationNs() / 1e6);
-            fields.put(
-                    "signed",
-                    delivery.certificate().signatures().stream()
-                            .map(vote -> NodeId.of(vote.node()).toString())
-                            .toList());
-            console.line(Json.of(fields));
+            record Told(int delivered, int nodes, double ms, List<NodeId> signed) {}
+            final List<NodeId> signed = delivery.certificate().signatures().stream()
+                    .map(vote -> NodeId.of(vote.node()))
+                    .toList();
+            console.line(Json.of(new Told(count, delivery.liveCount(), delivery.durationNs() / 1e6, signed)));
         } else {
             console.line(describe(delivery) + (proof == null ? "" : "; proof: " + proof));
         }

@@ -3,6 +3,7 @@ package io.venation.cli.internal.command.store;
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.command.store.StoreSources.Traffic;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Amount;
@@ -19,12 +20,10 @@ import io.venation.snapshot.Snapshots;
 import io.venation.store.FollowedStore;
 import io.venation.store.MappedFrameStore;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
@@ -39,26 +38,23 @@ final class FollowRunner implements FollowListener {
     private final String source;
     private final FollowOptions options;
     private final boolean isUntilCurrent;
-    private final Consumer<Map<String, Object>> costs;
+    private final Supplier<Traffic> traffic;
     private final long startNs = System.nanoTime();
     private long reportedNs = startNs;
     private FollowResult reported;
 
-    /**
-     * Takes the name of the source as the user typed it. {@code costs} adds the network costs to the fields of a
-     * report.
-     */
+    /** Takes the name of the source as the user typed it. The traffic is null if the source is a directory. */
     FollowRunner(
             final StorageCommand command,
             final String source,
             final FollowOptions options,
             final boolean isUntilCurrent,
-            final Consumer<Map<String, Object>> costs) {
+            final Supplier<Traffic> traffic) {
         this.command = command;
         this.source = source;
         this.options = options;
         this.isUntilCurrent = isUntilCurrent;
-        this.costs = costs;
+        this.traffic = traffic;
     }
 
     /**
@@ -144,27 +140,16 @@ final class FollowRunner implements FollowListener {
         final FetchResult frames = result.frames();
         final double seconds = (reportedNs - startNs) / 1e9;
         if (command.json()) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("sequence", result.sequence());
-            fields.put("end", result.end());
-            fields.put("frames_fetched", frames.fetched());
-            fields.put("bytes_fetched", frames.fetchedBytes());
-            fields.put("frames_shared", frames.shared());
-            fields.put("rejected", frames.rejected());
-            fields.put("missing", frames.missing());
-            fields.put("malformed", frames.malformed());
-            fields.put("pins", result.pins());
-            fields.put("unpins", result.unpins());
-            fields.put("restarts", result.restarts());
-            fields.put("incomplete", result.incompleteRoots());
-            fields.put("owed", result.incompleteRoots()); // deprecated
-            costs.accept(fields);
-            fields.put("done", isLast);
-            fields.put("seconds", seconds);
-            command.console().line(Json.of(fields));
+            record Log(long sequence, long end, @Json.Inline FetchedFrames frames) {}
+            record Roots(long pins, long unpins, long restarts, long incomplete) {}
+            record Progress(boolean isDone, double seconds) {}
+            command.console()
+                    .line(Json.merged(
+                            new Log(result.sequence(), result.end(), FetchedFrames.of(frames)),
+                            new Roots(result.pins(), result.unpins(), result.restarts(), result.incompleteRoots()),
+                            traffic.get(),
+                            new Progress(isLast, seconds)));
         } else {
-            final Map<String, Object> network = new LinkedHashMap<>();
-            costs.accept(network);
             command.console()
                     .line(String.format(
                             Locale.ROOT,
@@ -179,7 +164,7 @@ final class FollowRunner implements FollowListener {
                             result.unpins(),
                             result.incompleteRoots(),
                             seconds,
-                            StoreSources.pathText(network)));
+                            Traffic.pathText(traffic.get())));
         }
     }
 

@@ -7,6 +7,7 @@ import io.venation.cli.internal.option.SourceSelection;
 import io.venation.cli.internal.option.StoredPath;
 import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.OmissionReport;
+import io.venation.cli.internal.text.OmissionReport.Omissions;
 import io.venation.host.DistributedCAM;
 import io.venation.object.DirectoryReader;
 import io.venation.receipt.Digest;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -88,7 +88,7 @@ public final class SnapshotCreateCommand extends SingleStoreCommand {
         }
         final long missingCount;
         final Snapshot snapshot;
-        final Map<String, Object> counts = new LinkedHashMap<>();
+        final Object frames;
         final String text;
         try (RootedStore store = isNetwork() ? connect() : stores().open(directory(), suite)) {
             final SnapshotWriter snapshots = new SnapshotWriter(store, kernels(), suite.digestAlgorithm());
@@ -123,22 +123,19 @@ public final class SnapshotCreateCommand extends SingleStoreCommand {
                     ? snapshots.replace(name, object, mode, missingCount, Instant.now())
                     : snapshots.create(name, object, mode, missingCount, Instant.now());
             if (store instanceof final DistributedCAM network) {
-                text = NetworkUpload.report(network, counts);
+                final NetworkUpload upload = NetworkUpload.of(network);
+                frames = upload;
+                text = upload.text();
             } else {
-                counts.put("frames_added", store.frameCount() - before);
+                frames = Map.of("frames_added", store.frameCount() - before);
                 text = Amount.frames(store.frameCount() - before) + " added";
             }
         }
         final double seconds = (System.nanoTime() - startNs) / 1e9;
         if (json()) {
-            final Map<String, Object> fields = SnapshotListCommand.fields(snapshot);
-            fields.putAll(counts);
-            fields.putAll(
-                    files.isPresent()
-                            ? OmissionReport.fields(files.get().omitted())
-                            : OmissionReport.fields(missingCount));
-            fields.put("seconds", seconds);
-            console().line(Json.of(fields));
+            final Omissions omissions =
+                    files.isPresent() ? Omissions.of(files.get().omitted()) : Omissions.of(missingCount);
+            console().line(Json.merged(snapshot, frames, omissions, Map.of("seconds", seconds)));
         } else {
             console().line(String.format(Locale.ROOT, "%s, %.3f s", text, seconds));
             console().line(snapshot.digest().toString());

@@ -15,8 +15,6 @@ import io.venation.snapshot.DirectoryDiff;
 import io.venation.store.VerifyingSource;
 import io.venation.tree.TreeDiff;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -113,16 +111,12 @@ public final class SnapshotDiffCommand extends SingleStoreCommand {
     private void print(
             final String path, final byte[] key, final String change, final String first, final String second) {
         if (json()) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("path", path);
-            fields.put("change", change);
-            if (key == null) {
-                fields.put("before", first);
-                fields.put("after", second);
-            } else {
-                fields.put("key", MapKeyText.hex(key));
-            }
-            console().line(Json.of(fields));
+            record Difference(String path, String change, String before, String after, String key) {}
+            console()
+                    .line(Json.of(
+                            key == null
+                                    ? new Difference(path, change, first, second, null)
+                                    : new Difference(path, change, null, null, MapKeyText.hex(key))));
         } else {
             final String letter = switch (change) {
                 case "added" -> "A ";

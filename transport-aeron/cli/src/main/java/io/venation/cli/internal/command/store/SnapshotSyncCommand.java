@@ -3,6 +3,7 @@ package io.venation.cli.internal.command.store;
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.command.store.StoreSources.Traffic;
 import io.venation.cli.internal.option.ConfigFile;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.NetworkOption;
@@ -45,14 +46,13 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -224,7 +224,7 @@ public final class SnapshotSyncCommand extends StorageCommand {
         StoreSources.requireSame(target, suite, source, sourceSuite);
         try (StoreReader reader = stores().recoveredReader(directory);
                 MappedFrameStore store = stores().open(target, suite)) {
-            return follow(reader, store, suite, root(reader, suite), fields -> {});
+            return follow(reader, store, suite, root(reader, suite), () -> null);
         }
     }
 
@@ -248,7 +248,7 @@ public final class SnapshotSyncCommand extends StorageCommand {
                             // SOURCE may have removed the snapshot
                             root = root.filter(peer.followed.roots()::containsKey);
                         }
-                        return follow(peer.followed, store, peer.suite, root, peer.sources::report);
+                        return follow(peer.followed, store, peer.suite, root, peer.sources::traffic);
                     } catch (final SessionException e) {
                         if (untilCurrent) {
                             throw e;
@@ -305,11 +305,11 @@ public final class SnapshotSyncCommand extends StorageCommand {
             final MappedFrameStore store,
             final Suite suite,
             final Optional<Digest> root,
-            final Consumer<Map<String, Object>> costs)
+            final Supplier<Traffic> traffic)
             throws IOException {
         final FollowOptions options = new FollowOptions(
                 published ? LogLimit.PUBLISHED : LogLimit.DURABLE, mirror, FollowOptions.DEFAULT.rememberIntervalNs());
-        return new FollowRunner(this, source, options, untilCurrent, costs).run(followed, store, suite, root);
+        return new FollowRunner(this, source, options, untilCurrent, traffic).run(followed, store, suite, root);
     }
 
     /** Finds the snapshot at whose position the command starts to follow. */
@@ -433,13 +433,12 @@ public final class SnapshotSyncCommand extends StorageCommand {
             final FetchResult sum,
             final StoreReconciliation.Result reconciled,
             final double seconds) {
-        final Map<String, Object> peers = new LinkedHashMap<>();
-        sources.report(peers);
+        final Traffic traffic = sources.traffic();
         if (!json()) {
-            final String crossed = peers.isEmpty()
+            final String crossed = traffic == null
                     ? ""
-                    : String.format(Locale.ROOT, "%,d round trips, %s, ", peers.get("round_trips"), Amount.of((long)
-                            peers.get("wire_bytes")));
+                    : String.format(
+                            Locale.ROOT, "%,d round trips, %s, ", traffic.roundTrips(), Amount.of(traffic.wireBytes()));
             console()
                     .line(String.format(
                             Locale.ROOT,
@@ -454,26 +453,15 @@ public final class SnapshotSyncCommand extends StorageCommand {
                             sum.malformed(),
                             crossed,
                             seconds,
-                            StoreSources.pathText(peers)));
+                            Traffic.pathText(traffic)));
             return;
         }
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("roots", rootCount);
-        fields.put("roots_complete", complete);
-        fields.put("frames_fetched", sum.fetched());
-        fields.put("bytes_fetched", sum.fetchedBytes());
-        fields.put("frames_shared", sum.shared());
-        fields.put("bytes_shared", sum.sharedBytes());
-        fields.put("rejected", sum.rejected());
-        fields.put("missing", sum.missing());
-        fields.put("malformed", sum.malformed());
-        if (reconciled != null) {
-            fields.put("messages", reconciled.messages());
-            fields.put("message_bytes", reconciled.messageBytes());
-        }
-        fields.putAll(peers);
-        fields.put("seconds", seconds);
-        console().line(Json.of(fields));
+        record Copied(int roots, long rootsComplete, @Json.Inline FetchedFrames frames, long bytesShared) {}
+        record Messages(int messages, long messageBytes) {}
+        final Copied copied = new Copied(rootCount, complete, FetchedFrames.of(sum), sum.sharedBytes());
+        final Messages messages =
+                reconciled == null ? null : new Messages(reconciled.messages(), reconciled.messageBytes());
+        console().line(Json.merged(copied, messages, traffic, Map.of("seconds", seconds)));
     }
 
     /** Prints each missing, damaged or malformed frame. */

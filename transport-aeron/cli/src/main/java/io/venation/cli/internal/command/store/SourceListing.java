@@ -6,6 +6,7 @@ import io.venation.cli.Json;
 import io.venation.cli.RawText;
 import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.OmissionReport;
+import io.venation.cli.internal.text.OmissionReport.Omissions;
 import io.venation.cli.internal.text.OsError;
 import io.venation.file.FileTreeWalk;
 import io.venation.file.OmittedEntries;
@@ -13,9 +14,7 @@ import io.venation.file.RawPath;
 import io.venation.file.SourceOptions;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 
 /** Prints the entries that a command would store, for {@code --dry-run}. It opens no file and no store. */
 final class SourceListing {
@@ -44,12 +43,8 @@ final class SourceListing {
             throw new CommandFailure(OsError.of(RawPath.printable(walk.path()), e), e);
         }
         if (json) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("dry_run", true);
-            fields.put("bytes", byteCount);
-            fields.put("files", fileCount);
-            fields.putAll(OmissionReport.fields(omitted));
-            console.line(Json.of(fields));
+            record Totals(boolean isDryRun, long bytes, long files, @Json.Inline Omissions omissions) {}
+            console.line(Json.of(new Totals(true, byteCount, fileCount, Omissions.of(omitted))));
         } else {
             console.line(String.format(
                     Locale.ROOT,
@@ -62,12 +57,7 @@ final class SourceListing {
     }
 
     private static String line(final byte[] path, final String kind, final String suffix, final boolean json) {
-        if (!json) {
-            return RawText.decode(path) + suffix;
-        }
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("path", RawText.decode(path));
-        fields.put("kind", kind);
-        return Json.of(fields);
+        record Entry(String path, String kind) {}
+        return json ? Json.of(new Entry(RawText.decode(path), kind)) : RawText.decode(path) + suffix;
     }
 }

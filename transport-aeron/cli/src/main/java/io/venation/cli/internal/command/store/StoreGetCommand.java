@@ -8,6 +8,8 @@ import io.venation.cli.internal.process.Progress;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.OmissionReport;
+import io.venation.cli.internal.text.OmissionReport.Entries;
+import io.venation.cli.internal.text.OmissionReport.Omissions;
 import io.venation.file.FileTreeRestorer;
 import io.venation.file.OmittedEntries;
 import io.venation.file.SourcePaths;
@@ -18,7 +20,6 @@ import io.venation.receipt.Suite;
 import io.venation.store.StoreView;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -94,19 +95,11 @@ public class StoreGetCommand extends SingleStoreCommand {
             final OmittedEntries omitted,
             final double seconds) {
         if (json()) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("root", object.root().toString());
-            fields.put("bytes", restored.bytes());
-            fields.put("files", restored.files());
-            if (object.mode().isPresent() || object.missingCount() > 0) { // a root alone records neither
-                fields.putAll(OmissionReport.fields(object.missingCount()));
-            }
-            if (!omitted.isComplete()) {
-                fields.putAll(OmissionReport.fields(omitted));
-                fields.putAll(OmissionReport.fields(object.missingCount() + omitted.failedCount()));
-            }
-            fields.put("seconds", seconds);
-            console().line(Json.of(fields));
+            final long failedCount = object.missingCount() + omitted.failedCount();
+            final Omissions omissions = object.mode().isEmpty() && failedCount == 0
+                    ? null // a root alone records neither
+                    : new Omissions(failedCount == 0, failedCount, omitted.isComplete() ? null : Entries.of(omitted));
+            console().line(Json.merged(Map.of("root", object.root()), restored, omissions, Map.of("seconds", seconds)));
         } else {
             console().line(Amount.moved(restored.bytes(), restored.files(), "verified", seconds));
         }

@@ -23,9 +23,9 @@ import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -107,14 +107,9 @@ public final class StoreLsCommand extends SingleStoreCommand {
                 : entry.valueLength() - (isTyped ? TypedValue.BYTES_OFFSET : 0);
         final String what = kind == null ? "bytes" : kind.name().toLowerCase(Locale.ROOT);
         if (json()) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("key", MapKeyText.hex(key));
-            fields.put("kind", what);
-            fields.put("length", length);
-            if (kind != null) {
-                fields.put("root", TypedValue.root(entry.value()).toString());
-            }
-            console().line(Json.of(fields));
+            record Entry(String key, String kind, long length, Digest root) {}
+            final Digest root = kind == null ? null : TypedValue.root(entry.value());
+            console().line(Json.of(new Entry(MapKeyText.hex(key), what, length, root)));
         } else {
             console().line("%-9s %12d %s".formatted(what, length, MapKeyText.printable(key)));
         }
@@ -123,11 +118,8 @@ public final class StoreLsCommand extends SingleStoreCommand {
     /** Prints a root. A snapshot has a name. */
     private void print(final Digest root, final String kind, final Optional<String> name) {
         if (json()) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("root", root.toString());
-            fields.put("kind", kind);
-            name.ifPresent(text -> fields.put("name", text));
-            console().line(Json.of(fields));
+            record Root(Digest root, String kind, String name) {}
+            console().line(Json.of(new Root(root, kind, name.orElse(null))));
         } else {
             console()
                     .line(Terminal.digest(console(), root) + " " + kind
@@ -135,18 +127,17 @@ public final class StoreLsCommand extends SingleStoreCommand {
         }
     }
 
-    private void print(final DirectoryEntry entry) {
-        final Map<String, Object> fields = EntryJson.fields(entry);
+    private void print(final DirectoryEntry stored) {
+        final EntryJson entry = EntryJson.of(stored);
         if (json()) {
-            console().line(Json.of(fields));
+            console().line(Json.of(entry));
         } else {
-            final String what = entry instanceof DirectoryEntry.Link
+            final String what = entry.text() != null
                     ? "link      ---            -"
-                    : "%-9s %s %12d"
-                            .formatted(fields.get("kind"), fields.getOrDefault("mode", "---"), fields.get("length"));
+                    : "%-9s %s %12d".formatted(entry.kind(), Objects.toString(entry.mode(), "---"), entry.length());
             console()
-                    .line(what + " " + entry.modified().truncatedTo(ChronoUnit.SECONDS) + " " + fields.get("name")
-                            + (entry instanceof DirectoryEntry.Link ? " -> " + fields.get("text") : ""));
+                    .line(what + " " + entry.modified().truncatedTo(ChronoUnit.SECONDS) + " " + entry.name()
+                            + (entry.text() == null ? "" : " -> " + entry.text()));
         }
     }
 }

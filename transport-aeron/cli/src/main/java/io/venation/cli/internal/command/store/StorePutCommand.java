@@ -8,15 +8,16 @@ import io.venation.cli.internal.option.StoredPath;
 import io.venation.cli.internal.option.SuiteName;
 import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.OmissionReport;
+import io.venation.cli.internal.text.OmissionReport.Omissions;
 import io.venation.file.FileTreeImporter;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.host.DistributedCAM;
+import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
 import io.venation.store.MappedFrameStore;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -76,11 +77,12 @@ public final class StorePutCommand extends SingleStoreCommand {
             force.finish();
             after = store.frameCount();
         }
+        record Added(long framesAdded, long frames) {}
         return report(
                 source,
                 stored,
                 startNs,
-                Map.of("frames_added", after - before, "frames", after),
+                new Added(after - before, after),
                 String.format(Locale.ROOT, "%s added to %,d", Amount.frames(after - before), before));
     }
 
@@ -97,9 +99,8 @@ public final class StorePutCommand extends SingleStoreCommand {
             if (!store.pin(root)) {
                 throw new CommandFailure(stored.root() + ": a frame is missing. Try again");
             }
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            final String text = NetworkUpload.report(store, fields);
-            return report(source, stored, startNs, fields, (wasPinned ? "same root, " : "") + text);
+            final NetworkUpload upload = NetworkUpload.of(store);
+            return report(source, stored, startNs, upload, (wasPinned ? "same root, " : "") + upload.text());
         }
     }
 
@@ -107,19 +108,14 @@ public final class StorePutCommand extends SingleStoreCommand {
             final SourceImport source,
             final FileTreeImporter.Stored stored,
             final long startNs,
-            final Map<String, Object> more,
+            final Record frames,
             final String text) {
         final double seconds = (System.nanoTime() - startNs) / 1e9; // includes the force on close
         if (json()) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("root", stored.root().toString());
-            fields.put("kind", stored.isDirectory() ? "directory" : "file");
-            fields.put("bytes", stored.bytes());
-            fields.put("files", stored.files());
-            fields.putAll(more);
-            fields.putAll(OmissionReport.fields(source.omitted()));
-            fields.put("seconds", seconds);
-            console().line(Json.of(fields));
+            record Put(Digest root, String kind, long bytes, long files) {}
+            final String kind = stored.isDirectory() ? "directory" : "file";
+            final Put put = new Put(stored.root(), kind, stored.bytes(), stored.files());
+            console().line(Json.merged(put, frames, Omissions.of(source.omitted()), Map.of("seconds", seconds)));
         } else {
             console().line(Amount.moved(stored.bytes(), stored.files(), text, seconds));
             console().line(stored.root().toString());

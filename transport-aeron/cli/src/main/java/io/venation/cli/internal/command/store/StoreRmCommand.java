@@ -11,7 +11,6 @@ import io.venation.store.RootedStore;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +35,8 @@ public final class StoreRmCommand extends SingleStoreCommand {
     /** Unpins roots, or nothing if one of the texts is not a root, or not a snapshot if only these are allowed. */
     static int unpin(final SingleStoreCommand command, final List<String> texts, final boolean isSnapshot)
             throws IOException {
-        final Map<String, Object> fields = new LinkedHashMap<>();
+        record Report(int removed, int roots) {}
+        final Report report;
         try (RootedStore store = command.openRoots();
                 Arena arena = Arena.ofConfined()) {
             final Snapshots snapshots =
@@ -64,11 +64,10 @@ public final class StoreRmCommand extends SingleStoreCommand {
                     // a root can be pinned several times; in a network, the other pins belong to other users
                 }
             }
-            fields.put("removed", found.size());
-            fields.put("roots", store.roots().size());
+            report = new Report(found.size(), store.roots().size());
         }
         if (command.json()) {
-            command.console().line(Json.of(fields));
+            command.console().line(Json.of(report));
         }
         return VenationMain.EXIT_OK;
     }

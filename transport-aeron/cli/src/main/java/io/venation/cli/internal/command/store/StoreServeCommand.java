@@ -26,9 +26,7 @@ import io.venation.session.NodeConnections;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -120,16 +118,13 @@ public final class StoreServeCommand extends SingleStoreCommand {
     }
 
     private void report(final PeerSummary summary) {
-        sessions.ended(summary.failure() == null);
+        final String error = summary.failure();
+        final double seconds = summary.durationNs() / 1e9;
+        sessions.ended(error == null);
         if (json()) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("peer", summary.peer());
-            fields.put("questions", summary.questions());
-            fields.put("frames", summary.frameCount());
-            fields.put("seconds", summary.durationNs() / 1e9);
-            fields.put("ok", summary.failure() == null);
-            fields.put("error", summary.failure());
-            console().line(Json.of(fields));
+            record Session(String peer, long questions, long frames, double seconds, boolean isOk, String error) {}
+            console().line(Json.of(new Session(
+                    summary.peer(), summary.questions(), summary.frameCount(), seconds, error == null, error)));
         } else {
             console()
                     .line(String.format(
@@ -139,8 +134,8 @@ public final class StoreServeCommand extends SingleStoreCommand {
                             summary.questions(),
                             Amount.frames(summary.frameCount()),
                             Amount.of(summary.frameCount() * LatticeFrame.LENGTH),
-                            summary.durationNs() / 1e9,
-                            summary.failure() == null ? "" : "; failed: " + summary.failure()));
+                            seconds,
+                            error == null ? "" : "; failed: " + error));
         }
     }
 }

@@ -4,6 +4,7 @@ import io.aeron.exceptions.AeronException;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
 import io.venation.cli.CommandFailure;
+import io.venation.cli.Json;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.NetworkOption;
 import io.venation.cli.internal.option.ReceivePortOption;
@@ -19,7 +20,6 @@ import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
 import io.venation.security.KeyDirectory;
 import io.venation.session.NodeConnections;
-import io.venation.session.PathStatus;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.store.FrameSource;
@@ -31,9 +31,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
@@ -47,7 +46,6 @@ import org.agrona.concurrent.IdleStrategy;
  * {@link CommandFailure}, so that the command cleans up. One thread.
  */
 final class StoreSources implements AutoCloseable {
-    private static final String PATHS_FIELD = "network_paths";
 
     /** Describes the valid names in the help of options and parameters. */
     static final String NAMES =
@@ -196,43 +194,38 @@ final class StoreSources implements AutoCloseable {
         return sources.get(index).name();
     }
 
-    /** Adds the round trips, the bytes and the network paths of all peers to a report. Adds nothing if all stores are directories. */
-    void report(final Map<String, Object> fields) {
-        final List<StoreClient> peers = sources.stream()
-                .map(Source::frames)
-                .filter(StoreClient.class::isInstance)
-                .map(StoreClient.class::cast)
-                .toList();
-        if (!peers.isEmpty()) {
-            fields.put(
-                    "round_trips",
-                    peers.stream().mapToLong(StoreClient::roundTrips).sum());
-            fields.put(
-                    "wire_bytes",
-                    peers.stream().mapToLong(StoreClient::wireBytes).sum());
-            fields.put(PATHS_FIELD, paths());
+    /** Contains the round trips, the bytes and the network paths of all peers. */
+    record Traffic(long roundTrips, long wireBytes, List<SourcePath> networkPaths) {
+        /** Returns the end of a summary, which names the different network paths; an empty text for null. */
+        static String pathText(final Traffic traffic) {
+            return traffic == null
+                    ? ""
+                    : traffic.networkPaths.stream()
+                            .map(source -> ", over " + source.path.text())
+                            .distinct()
+                            .collect(Collectors.joining());
         }
     }
 
-    private List<Map<String, Object>> paths() {
-        final List<Map<String, Object>> paths = new ArrayList<>();
+    record SourcePath(String source, @Json.Inline PathText.Fields path) {}
+
+    /** Returns null if all stores are directories. */
+    Traffic traffic() {
+        final List<StoreClient> peers = new ArrayList<>();
+        final List<SourcePath> paths = new ArrayList<>();
         for (final Source source : sources) {
-            final PathStatus path = source.frames() instanceof final StoreClient peer ? peer.path() : null;
-            if (path != null) {
-                paths.add(new LinkedHashMap<>(Map.of("source", source.name())));
-                paths.getLast().putAll(PathText.fields(path));
+            if (source.frames() instanceof final StoreClient peer) {
+                peers.add(peer);
+                Optional.ofNullable(PathText.fields(peer.path()))
+                        .ifPresent(path -> paths.add(new SourcePath(source.name(), path)));
             }
         }
-        return paths;
-    }
-
-    /** Returns the end of a summary, which names the different network paths of a {@link #report}. */
-    static String pathText(final Map<String, Object> report) {
-        return ((List<?>) report.getOrDefault(PATHS_FIELD, List.of()))
-                .stream()
-                        .map(path -> ", over " + ((Map<?, ?>) path).get("text"))
-                        .distinct()
-                        .collect(Collectors.joining());
+        return peers.isEmpty()
+                ? null
+                : new Traffic(
+                        peers.stream().mapToLong(StoreClient::roundTrips).sum(),
+                        peers.stream().mapToLong(StoreClient::wireBytes).sum(),
+                        paths);
     }
 
     @Override

@@ -19,7 +19,6 @@ import io.venation.store.MappedFrameStore;
 import io.venation.store.StoreView;
 import io.venation.store.SweepResult;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -54,10 +53,8 @@ public final class StoreSweepCommand extends SingleStoreCommand {
             result = store.sweep((view, reached) -> visit(view, suite, reached));
         }
         if (json()) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("kept", result.kept());
-            fields.put("freed", result.freed());
-            console().line(Json.of(fields));
+            record Report(long kept, long freed) {}
+            console().line(Json.of(new Report(result.kept(), result.freed())));
         } else {
             console()
                     .line(String.format(

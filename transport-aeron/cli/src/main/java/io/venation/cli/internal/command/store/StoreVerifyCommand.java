@@ -38,6 +38,7 @@ import java.lang.foreign.Arena;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -108,14 +109,20 @@ public final class StoreVerifyCommand extends SingleStoreCommand implements Stor
     /** Frames that were repaired, or whose records were. */
     private final Set<Digest> repairedFrames = new LinkedHashSet<>();
     /** Damage in the store's own files, which the store has repaired when it was opened. */
-    private final List<Map<String, Object>> records = new ArrayList<>();
+    private final List<DamagedFile> records = new ArrayList<>();
 
-    private final List<Map<String, Object>> paths = new ArrayList<>();
+    private final List<DamagedPath> paths = new ArrayList<>();
     private int repaired;
     private boolean mayLackRoots;
 
     /** Describes the fault of a frame, and the roots from which the frame is reachable. */
-    private record Damage(String fault, List<String> roots) {}
+    private record Damage(Digest digest, String fault, List<Digest> roots) {}
+
+    private record DamagedFile(Path file, String fault, Digest digest) {}
+
+    private record DamagedPath(String snapshot, Digest root, String path, String state) {}
+
+    private record Report(long frames, int roots, Collection<Damage> damaged, List<DamagedPath> paths, boolean isOk) {}
 
     @Override
     protected int run() throws IOException {
@@ -192,29 +199,16 @@ public final class StoreVerifyCommand extends SingleStoreCommand implements Stor
                         console().error("node " + node + ": " + Amount.frames(count) + " missing or damaged"));
         result.silent().forEach(node -> console().error("node " + node + ": does not answer"));
         if (json()) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("frames", result.frameCount());
-            fields.put("roots", result.rootCount());
-            fields.put("damaged", damaged());
-            fields.put("missing_copies", texts(result.missing()));
-            fields.put(
-                    "silent_nodes",
-                    result.silent().stream().map(NodeId::toString).toList());
-            fields.put("paths", paths);
-            fields.put("ok", damaged.isEmpty());
-            console().line(Json.of(fields));
+            record Copies(Map<NodeId, Long> missingCopies, Set<NodeId> silentNodes) {}
+            final Report report =
+                    new Report(result.frameCount(), result.rootCount(), damaged.values(), paths, damaged.isEmpty());
+            console().line(Json.merged(report, new Copies(result.missing(), result.silent())));
         } else {
             console()
                     .line(Amount.frames(result.frameCount()) + ", " + result.rootCount() + " roots, " + damaged.size()
                             + " damaged");
         }
         return damaged.isEmpty() ? VenationMain.EXIT_OK : VenationMain.EXIT_FAILURE;
-    }
-
-    private static Map<String, Long> texts(final Map<NodeId, Long> counts) {
-        final Map<String, Long> texts = new LinkedHashMap<>();
-        counts.forEach((node, count) -> texts.put(node.toString(), count));
-        return texts;
     }
 
     /** Verifies a store in a read-only directory, and repairs nothing. */
@@ -242,15 +236,9 @@ public final class StoreVerifyCommand extends SingleStoreCommand implements Stor
             console().error(directory() + ": " + StoreSweepCommand.LOST_ROOTS + directory());
         }
         if (json()) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("frames", frames);
-            fields.put("roots", roots);
-            fields.put("repaired", repaired);
-            fields.put("damaged", damaged());
-            fields.put("records", records);
-            fields.put("paths", paths);
-            fields.put("ok", isWhole);
-            console().line(Json.of(fields));
+            record Repairs(int repaired, List<DamagedFile> records) {}
+            final Report report = new Report(frames, roots, damaged.values(), paths, isWhole);
+            console().line(Json.merged(report, new Repairs(repaired, records)));
         } else {
             console()
                     .line(Amount.frames(frames) + ", " + roots + " roots, "
@@ -316,36 +304,18 @@ public final class StoreVerifyCommand extends SingleStoreCommand implements Stor
     public void onDamagedFile(final Path file, final String what, final Optional<Digest> frame) {
         repaired++;
         frame.ifPresent(repairedFrames::add);
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("file", file.getFileName().toString());
-        fields.put("fault", what);
-        frame.ifPresent(digest -> fields.put("digest", digest.toString()));
-        records.add(fields);
+        records.add(new DamagedFile(file.getFileName(), what, frame.orElse(null)));
         console()
                 .error(file + ": " + what
                         + frame.map(digest -> ", belongs to frame " + digest).orElse("") + ": repaired");
     }
 
     private void add(final Digest digest, final String fault, final Digest root) {
-        final Damage damage = damaged.computeIfAbsent(digest, _ -> new Damage(fault, new ArrayList<>()));
+        final Damage damage = damaged.computeIfAbsent(digest, _ -> new Damage(digest, fault, new ArrayList<>()));
         if (root != null) {
-            damage.roots.add(root.toString());
+            damage.roots.add(root);
         }
         console().error("frame " + digest + ": " + fault + (root == null ? "" : ", below root " + root));
-    }
-
-    private List<Map<String, Object>> damaged() {
-        final List<Map<String, Object>> all = new ArrayList<>();
-        damaged.forEach((digest, damage) -> {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("digest", digest.toString());
-            fields.put("fault", damage.fault);
-            fields.put("roots", damage.roots);
-            fields.put("address", digest.toString()); // deprecated
-            damage.roots.stream().findFirst().ifPresent(root -> fields.put("root", root)); // deprecated
-            all.add(fields);
-        });
-        return all;
     }
 
     /** Lists the files with damaged frames, then the files with repaired frames. */
@@ -388,14 +358,7 @@ public final class StoreVerifyCommand extends SingleStoreCommand implements Stor
         }
         final String path =
                 names.stream().map(ByteName::bytes).map(RawText::decode).collect(Collectors.joining("/"));
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        if (snapshot != null) {
-            fields.put("snapshot", snapshot.name());
-        }
-        fields.put("root", root.toString());
-        fields.put("path", path);
-        fields.put("state", state);
-        paths.add(fields);
+        paths.add(new DamagedPath(snapshot == null ? null : snapshot.name(), root, path, state));
         console()
                 .error((snapshot == null ? "root " + root : "snapshot " + snapshot.name())
                         + (path.isEmpty() ? "" : ": " + path) + ": " + state);

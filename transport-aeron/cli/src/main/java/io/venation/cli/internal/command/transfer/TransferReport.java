@@ -7,29 +7,30 @@ import io.venation.cli.VenationMain;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.OmissionReport;
+import io.venation.cli.internal.text.OmissionReport.Entries;
+import io.venation.cli.internal.text.OmissionReport.Omissions;
 import io.venation.cli.internal.text.PathText;
 import io.venation.file.OmittedEntries;
+import io.venation.receipt.Digest;
 import io.venation.transfer.TransferDetails;
 import io.venation.transfer.TransferFeature;
 import io.venation.transfer.TransferSummary;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** Prints the result of a transfer. A label precedes the text: what was transferred, and between which machines. */
 public record TransferReport(TransferSummary summary, TransferDetails details) {
     /** Prints the result of a sender, and returns the exit code. */
     public int printSent(final Console console, final String label, final OmittedEntries omitted, final boolean json) {
-        print(console, has(TransferFeature.DRY_RUN) ? "" : label, OmissionReport.fields(omitted), json);
+        print(console, has(TransferFeature.DRY_RUN) ? "" : label, omitted.failedCount(), Entries.of(omitted), json);
         return summary.ok() ? OmissionReport.finish(console, omitted) : VenationMain.EXIT_FAILURE;
     }
 
     /** Prints the result of a receiver. */
     public void printReceived(final Console console, final boolean json) {
         final String label = name() + " from " + summary.peer() + ": ";
-        print(console, label, Map.of("failed_count", details.failedEntries()), json);
+        print(console, label, details.failedEntries(), null, json);
         if (summary.ok() && !isComplete()) {
             final String problem = has(TransferFeature.DELETE)
                     ? "entries were not copied or not deleted"
@@ -42,13 +43,14 @@ public record TransferReport(TransferSummary summary, TransferDetails details) {
     static void print(final Console console, final byte[] relative, final boolean isDeletion, final boolean json) {
         final String action = isDeletion ? "delete" : "copy";
         final String path = RawText.decode(relative);
-        console.line(json ? Json.of(new TreeMap<>(Map.of("action", action, "path", path))) : action + " " + path);
+        record Change(String action, String path) {}
+        console.line(json ? Json.of(new Change(action, path)) : action + " " + path);
     }
 
     private void print(
-            final Console console, final String label, final Map<String, Object> omissions, final boolean json) {
+            final Console console, final String label, final long failedCount, final Entries entries, final boolean json) {
         if (json) {
-            console.line(Json.of(fields(omissions)));
+            console.line(json(new Omissions(isComplete(), failedCount, entries)));
         } else if (summary.ok()) {
             Terminal.exactLine(
                     console, label + (has(TransferFeature.DRY_RUN) ? "dry run: nothing was changed" : text()));
@@ -72,38 +74,27 @@ public record TransferReport(TransferSummary summary, TransferDetails details) {
         return details.features().contains(feature);
     }
 
-    private Map<String, Object> fields(final Map<String, Object> omissions) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("peer", summary.peer());
-        fields.put("name", summary.name());
-        fields.put("bytes", summary.bytes());
-        fields.put("files", summary.files());
-        fields.put("frames", summary.frames());
-        if (summary.root() != null) {
-            fields.put("frames_shared", summary.shared());
-            fields.put("root", summary.root().toString());
-        }
-        if (has(TransferFeature.DRY_RUN)) {
-            fields.put("dry_run", true);
-        } else if (has(TransferFeature.INCREMENTAL)) {
-            fields.put("frames_shared", summary.shared());
-            fields.put("files_unchanged", details.unchangedFiles());
-        }
-        if (has(TransferFeature.DELETE)) {
-            fields.put("deleted", details.deletedEntries());
-        }
-        fields.put("sent_bytes", details.sentBytes());
-        fields.put("seconds", summary.seconds());
-        fields.put("gb_per_s", summary.gigabytesPerSecond());
-        fields.put("frames_per_s", summary.framesPerSecond());
-        fields.put("rejected", summary.rejected());
-        fields.put("kernel", summary.kernel());
-        fields.put("chain_head", HexFormat.of().formatHex(summary.chainHead()));
-        fields.put(PathText.FIELD, PathText.fields(summary.path()));
-        fields.putAll(omissions);
-        fields.put("complete", isComplete());
-        fields.put("ok", isComplete());
-        return fields;
+    private String json(final Omissions omissions) {
+        record Copied(String peer, String name, long bytes, long files, long frames) {}
+        record Changes(Long framesShared, Digest root, Boolean isDryRun, Long filesUnchanged, Long deleted) {}
+        record Speed(long sentBytes, double seconds, double gbPerS, double framesPerS) {}
+        record Checks(long rejected, String kernel, String chainHead, PathText.Fields networkPath) {}
+        final boolean isDryRun = has(TransferFeature.DRY_RUN);
+        final boolean isIncremental = has(TransferFeature.INCREMENTAL) && !isDryRun;
+        final String chainHead = HexFormat.of().formatHex(summary.chainHead());
+        return Json.merged(
+                new Copied(summary.peer(), summary.name(), summary.bytes(), summary.files(), summary.frames()),
+                new Changes(
+                        summary.root() != null || isIncremental ? summary.shared() : null,
+                        summary.root(),
+                        isDryRun ? true : null,
+                        isIncremental ? details.unchangedFiles() : null,
+                        has(TransferFeature.DELETE) ? details.deletedEntries() : null),
+                new Speed(
+                        details.sentBytes(), summary.seconds(), summary.gigabytesPerSecond(), summary.framesPerSecond()),
+                new Checks(summary.rejected(), summary.kernel(), chainHead, PathText.fields(summary.path())),
+                omissions,
+                Map.of("ok", isComplete()));
     }
 
     private String changes() {
