@@ -19,6 +19,10 @@ import java.util.stream.Stream;
 
 /** Runs command lines on the files of a test. In a line, a word that starts with {@code ./} is a path in the folder. */
 record CommandFolder(Path path) {
+    /** Fields of recorded output that have another name now. */
+    private static final Map<String, String> RENAMED =
+            Map.of("address", "digest", "content_address", "digest", "owed", "incomplete");
+
     /** Unpacks an archive that {@code src/test/sh/record-data} has written, with its modes and times. */
     static CommandFolder unpack(final String archive, final Path path) throws IOException, InterruptedException {
         final Path file = path.resolve(archive + ".tar.xz");
@@ -97,8 +101,12 @@ record CommandFolder(Path path) {
             final Map<String, Object> fields = JSON.std.mapFrom(printed.get(i));
             JSON.std
                     .mapFrom(recorded.get(i))
-                    .forEach((name, value) -> assertEquals(value, fields.get(name), line + ": " + name));
+                    .forEach((name, value) -> assertEquals(value, fields.get(presentName(name)), line + ": " + name));
         }
+    }
+
+    static String presentName(final String recordedField) {
+        return RENAMED.getOrDefault(recordedField, recordedField);
     }
 
     /** Checks that a directory has the contents of {@code ./source}. */

@@ -29,7 +29,7 @@ final class StoredFilesTest {
     private Path path;
 
     @ParameterizedTest
-    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39", "files-c0dc29a5"})
+    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39", "files-c0dc29a5", "files-5fcc8497"})
     void shouldRestoreAndExtendTheStore(final String archive) throws Exception {
         final CommandFolder folder = CommandFolder.unpack(archive, path);
         folder.assertPrints("list.json", "snapshot list --store ./store");
@@ -45,7 +45,7 @@ final class StoredFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39", "files-c0dc29a5"})
+    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39", "files-c0dc29a5", "files-5fcc8497"})
     void shouldReadTheStoreWithSha3(final String archive) throws Exception {
         final CommandFolder folder = CommandFolder.unpack(archive, path);
 
@@ -55,7 +55,7 @@ final class StoredFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39", "files-c0dc29a5"})
+    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39", "files-c0dc29a5", "files-5fcc8497"})
     void shouldContinueToFollow(final String archive) throws Exception {
         final CommandFolder folder = CommandFolder.unpack(archive, path);
         folder.output("snapshot create tuesday ./source/hello.txt --store ./store");
@@ -63,17 +63,19 @@ final class StoredFilesTest {
         final Map<String, Object> result =
                 lastLine(folder.output("snapshot sync ./store ./replica --follow --until-current --json"));
 
-        assertTrue(result.keySet().containsAll(recorded("follow.json").keySet()), result::toString);
+        for (final String field : recorded("follow.json").keySet()) {
+            assertTrue(result.containsKey(CommandFolder.presentName(field)), field);
+        }
         assertEquals(
                 List.of(1, 0, 0),
-                Stream.of("pins", "restarts", "owed").map(result::get).toList());
+                Stream.of("pins", "restarts", "incomplete").map(result::get).toList());
         assertEquals("hello", folder.output("store cat tuesday --store ./replica"));
         folder.output("snapshot restore monday ./restored --store ./replica");
         folder.assertCopy("restored");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39", "files-c0dc29a5"})
+    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39", "files-c0dc29a5", "files-5fcc8497"})
     void shouldVerifyTheReceipts(final String archive) throws Exception {
         CommandFolder.unpack(archive, path).assertPrints("inspect.json", "inspect ./receipts");
     }
@@ -93,25 +95,12 @@ final class StoredFilesTest {
                 lastLine(folder.run("store verify --store ./sha3 --json").out()).get("damaged");
 
         final Map<?, ?> frame = (Map<?, ?>) damaged.getFirst();
-        assertEquals(recorded("put.json").get("root"), frame.get("root"));
-    }
-
-    @Test
-    void shouldPrintTheReservedBytesOfAnEnvelope() throws IOException {
-        final byte[] frame = Recording.of("0.1.0").messages("file/frames").getFirst();
-        frame[4] = 7;
-        frame[31] = 9;
-
-        final Map<String, Object> fields =
-                lastLine(CommandRun.withInput(frame, "inspect", "-", "--json").out());
-
-        assertEquals(7, fields.get("key_epoch"));
-        assertEquals("00".repeat(15) + "09", fields.get("tag"));
+        assertEquals(List.of(recorded("put.json").get("root")), frame.get("roots"));
     }
 
     /** Both snapshots and their top directories have version 2. One snapshot lacks an unreadable file. */
     @ParameterizedTest
-    @ValueSource(strings = {"files-a1c51b39", "files-c0dc29a5"})
+    @ValueSource(strings = {"files-a1c51b39", "files-c0dc29a5", "files-5fcc8497"})
     void shouldRestoreModesAndKnowTheIncompleteSnapshot(final String archive) throws Exception {
         final CommandFolder folder = CommandFolder.unpack(archive, path);
         folder.assertPrints("modes.json", "snapshot list --store ./modes");
@@ -135,7 +124,7 @@ final class StoredFilesTest {
 
     /** The journals have a byte stream, in format 1 and in format 2. */
     @ParameterizedTest
-    @ValueSource(strings = {"files-853a9eef", "files-a1c51b39", "files-c0dc29a5"})
+    @ValueSource(strings = {"files-853a9eef", "files-a1c51b39", "files-c0dc29a5", "files-5fcc8497"})
     void shouldContinueTheLinkWithItsKeys(final String archive) throws Exception {
         final CommandFolder folder = CommandFolder.unpack(archive, path);
         folder.assertPrints("frame.proof.json", "inspect ./frame.proof");
@@ -158,7 +147,7 @@ final class StoredFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"files-853a9eef", "files-a1c51b39", "files-c0dc29a5"})
+    @ValueSource(strings = {"files-853a9eef", "files-a1c51b39", "files-c0dc29a5", "files-5fcc8497"})
     void shouldOpenTheRotatedKeyWithItsPassword(final String archive) throws Exception {
         final Path keys = CommandFolder.unpack(archive, path).path().resolve("rotated-keys");
 

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * </pre>
  */
 @ParameterizedClass
-@ValueSource(strings = {"messages-a1c51b39", "messages-c0dc29a5"})
+@ValueSource(strings = {"messages-a1c51b39", "messages-c0dc29a5", "messages-5fcc8497"})
 @Timeout(300)
 final class StoredMessagesTest {
     private static final String LONG =
@@ -161,7 +161,11 @@ final class StoredMessagesTest {
         assertEquals(1, refused.exitCode(), refused::toString);
         write("./b/orders", "70 lost again\n");
 
-        write("./a/orders --take-over", "70 oil\n");
+        try (StoredSites sites = new StoredSites(folder)) {
+            sites.run("a", "./a/orders");
+            folder.output("link promote ./a/orders --force");
+        }
+        write("./a/orders", "70 oil\n");
         link("a", "b", "./b/orders --rewind");
 
         folder.await("link read ./b/orders", (ALL + "oil\n")::equals);

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * ledger rome without trusting each other, and d has equivocated there.
  */
 @ParameterizedClass
-@ValueSource(strings = {"network-853a9eef", "network-a1c51b39", "network-c0dc29a5"})
+@ValueSource(strings = {"network-853a9eef", "network-a1c51b39", "network-c0dc29a5", "network-5fcc8497"})
 @Timeout(300)
 final class StoredNetworkTest {
     private static final List<String> NAMES = List.of("a", "b", "c", "d");

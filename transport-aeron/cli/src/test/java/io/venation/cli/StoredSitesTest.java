@@ -1,8 +1,6 @@
 package io.venation.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
@@ -18,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.agrona.CloseHelper;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -29,11 +26,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Opens and continues the sites of {@code link run} that release 0.2.0 has written. Only commands and Kafka's requests touch them.
+ * Opens and continues the sites of {@code link run} that a release has written, as after a restore from a backup. Only commands and
+ * Kafka's requests touch them.
  *
  * <pre>
  * epoch  original         messages
@@ -46,23 +46,25 @@ import org.junit.jupiter.params.provider.ValueSource;
  * which has passed the lost message. A fourth one was removed. The sites {@code alone} and {@code diverged} are a and b after the
  * failover, before they met again. The journal {@code gapped} has another stream, which has given up its message 1.
  */
+@ParameterizedClass
+@ValueSource(strings = {"sites-c0dc29a5", "sites-5fcc8497"})
 @Timeout(300)
 final class StoredSitesTest {
-    /** Fields of a status that depend on the time or the path, or are sentences. */
-    private static final Set<String> VARYING =
-            Set.of("metrics", "directory", "warnings", "error", "ms", "lag_ms", "time_ahead_ms");
+    @Parameter
+    private String archive;
 
     @TempDir
     private Path path;
 
     private final List<RunningCommand> running = new ArrayList<>();
-    private final Map<String, String> addresses = new HashMap<>();
     private final Map<String, Integer> kafkaPorts = new HashMap<>();
     private CommandFolder folder;
+    private StoredSites sites;
 
     @BeforeEach
     void unpack() throws Exception {
-        folder = CommandFolder.unpack("sites-c0dc29a5", path);
+        folder = CommandFolder.unpack(archive, path);
+        sites = new StoredSites(folder);
     }
 
     @AfterEach
@@ -74,7 +76,7 @@ final class StoredSitesTest {
     @ValueSource(strings = {"a/orders", "b/orders", "b/orders/tail-1", "diverged/orders", "alone/orders"})
     void shouldReadAllMessagesAndTheStatus(final String journal) throws IOException {
         folder.assertPrints(journal.replace('/', '-') + ".read.json", "link read ./" + journal);
-        assertRecordedStatus(journal);
+        sites.assertRecordedStatus(journal);
         folder.output("link verify ./" + journal);
     }
 
@@ -93,9 +95,9 @@ final class StoredSitesTest {
 
     @Test
     void shouldContinueAfterTheRecordedGap() throws IOException {
-        assertRecordedStatus("gapped");
+        sites.assertRecordedStatus("gapped");
 
-        CommandFolder.outputOf(write("./gapped", "salt\n"));
+        CommandFolder.outputOf(sites.write("./gapped", "salt\n"));
 
         final CommandRun stopped = folder.run("link read ./gapped");
         assertEquals(1, stopped.exitCode(), stopped::toString);
@@ -107,7 +109,7 @@ final class StoredSitesTest {
     @ValueSource(strings = {"block.proof", "record.proof"})
     void shouldCheckTheProofAndMakeItAgain(final String name) throws IOException {
         folder.assertPrints(name + ".json", "inspect ./" + name);
-        final Map<String, Object> recorded = recorded(name + ".json");
+        final Map<String, Object> recorded = sites.recorded(name + ".json");
 
         Files.write(
                 path.resolve("new.proof"),
@@ -121,15 +123,15 @@ final class StoredSitesTest {
 
     @Test
     void shouldKeepTheRolesAndContinueTheConsumersAfterASwitchover() throws Exception {
-        assertEquals(1, write("./b/orders", "early\n").exitCode());
+        assertEquals(1, sites.write("./b/orders", "early\n").exitCode());
         connect("a", "b");
         assertEquals("batch 1\n\nrice\nsalt\noil\n", folder.output("link read ./a/orders --consumer billing"));
         folder.awaitConsumer("./b/orders", "billing", 1008);
 
         folder.output("link promote ./b/orders");
-        CommandFolder.outputOf(write("./b/orders --acknowledge replicated=1", "flour\n"));
+        CommandFolder.outputOf(sites.write("./b/orders --acknowledge replicated=1", "flour\n"));
 
-        assertEquals(3, status("a/orders").get("epoch"));
+        assertEquals(3, sites.status("a/orders").get("epoch"));
         assertEquals("flour\n", folder.output("link read ./b/orders --consumer billing"));
         assertEquals(
                 folder.output("link read ./a/orders --from 500"),
@@ -142,7 +144,7 @@ final class StoredSitesTest {
         assertEquals(List.of(1001L, 1003L), List.of(produce("a", 0), produce("a", 1)));
 
         folder.output("link promote ./b/orders");
-        CommandFolder.outputOf(write("./b/orders --acknowledge replicated=1", "flour\n"));
+        CommandFolder.outputOf(sites.write("./b/orders --acknowledge replicated=1", "flour\n"));
 
         assertEquals(List.of(1001L, 1003L, 1009L), List.of(produce("b", 0), produce("b", 1), produce("b", 2)));
         assertEquals("oil\nflour\nbatch 2\n\n", folder.output("link read ./a/orders --from 1007"));
@@ -160,7 +162,7 @@ final class StoredSitesTest {
         run("alone", "diverged", "");
         run("diverged", "alone", " --rewind");
 
-        CommandFolder.outputOf(write("./alone/orders --acknowledge replicated=1", "oil\n"));
+        CommandFolder.outputOf(sites.write("./alone/orders --acknowledge replicated=1", "oil\n"));
 
         assertEquals("lost\n", folder.output("link read ./diverged/orders/tail-1"));
         assertEquals("rice\noil\n", folder.output("link read ./diverged/orders --consumer ahead"));
@@ -177,30 +179,23 @@ final class StoredSitesTest {
         folder.assertPrints("a-orders.read.json", "link read ./b/orders");
         folder.awaitConsumer("./b/orders", "shipping", 500);
         assertEquals(
-                recorded("a-orders.status.json").get("epoch_id"),
-                status("b/orders").get("epoch_id"));
+                sites.recorded("a-orders.status.json").get("epoch_id"),
+                sites.status("b/orders").get("epoch_id"));
     }
 
     /** Starts two sites, and replicates the message "oil". */
     private void connect(final String original, final String copy) throws Exception {
         run(original, copy, "");
         run(copy, original, "");
-        CommandFolder.outputOf(write("./" + original + "/orders --acknowledge replicated=1", "oil\n"));
+        CommandFolder.outputOf(sites.write("./" + original + "/orders --acknowledge replicated=1", "oil\n"));
     }
 
     private void run(final String site, final String peer, final String options) throws Exception {
         kafkaPorts.put(site, FreePort.find(1));
         running.add(Threaded.start(folder.words(
-                "link run ./" + site + "/orders --page 0 --keys ./" + site + "/keys --listen " + address(site)
-                        + " --peer " + address(peer) + " --kafka 127.0.0.1:" + kafkaPorts.get(site) + options)));
-    }
-
-    private String address(final String site) {
-        return addresses.computeIfAbsent(site, _ -> FreePort.findAddress());
-    }
-
-    private CommandRun write(final String arguments, final String input) {
-        return CommandRun.withInput(input.getBytes(UTF_8), folder.words("link write --lines " + arguments));
+                "link run ./" + site + "/orders --page 0 --keys ./" + site + "/keys --listen " + sites.address(site)
+                        + " --peer " + sites.address(peer) + " --kafka 127.0.0.1:" + kafkaPorts.get(site)
+                        + options)));
     }
 
     /** Sends a recorded request with {@code acks=all}, and returns the offset of its batch. Batch 2 is not in the journals. */
@@ -218,40 +213,6 @@ final class StoredSitesTest {
                     response.responses().iterator().next().partitionResponses().getFirst();
             assertEquals(Errors.NONE, Errors.forCode(answer.errorCode()));
             return answer.baseOffset();
-        }
-    }
-
-    private Map<String, Object> status(final String journal) throws IOException {
-        return JSON.std.mapFrom(folder.output("link status --json ./" + journal));
-    }
-
-    private Map<String, Object> recorded(final String name) throws IOException {
-        return JSON.std.mapFrom(Files.readString(path.resolve(name)));
-    }
-
-    private void assertRecordedStatus(final String journal) throws IOException {
-        assertContains(recorded(journal.replace('/', '-') + ".status.json"), status(journal), journal);
-    }
-
-    /** Compares two JSON values. The actual one can have more fields. */
-    private static void assertContains(final Object recorded, final Object actual, final String place) {
-        switch (recorded) {
-            case Map<?, ?> fields -> {
-                final Map<?, ?> found = assertInstanceOf(Map.class, actual, place);
-                fields.forEach((name, value) -> {
-                    if (!VARYING.contains(name)) {
-                        assertContains(value, found.get(name), place + "." + name);
-                    }
-                });
-            }
-            case List<?> elements -> {
-                final List<?> found = assertInstanceOf(List.class, actual, place);
-                assertEquals(elements.size(), found.size(), place);
-                for (int i = 0; i < elements.size(); i++) {
-                    assertContains(elements.get(i), found.get(i), place + "[" + i + "]");
-                }
-            }
-            case null, default -> assertEquals(recorded, actual, place);
         }
     }
 }

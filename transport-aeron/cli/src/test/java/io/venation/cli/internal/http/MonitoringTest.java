@@ -12,7 +12,6 @@ import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
 import io.venation.cli.Json;
 import io.venation.cli.internal.option.HostPort;
-import io.venation.cli.internal.text.NodeStatusText;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Members;
 import io.venation.metrics.Metric;
@@ -68,7 +67,6 @@ final class MonitoringTest {
             Map.entry("VenationLinkArbiterDown", List.of("venation_link_arbiter_up", "0+0x30")),
             Map.entry("VenationLinkFailoverPaused", List.of("venation_link_failover_paused", "1+0x30")),
             Map.entry("VenationLinkAlone", List.of("venation_link_alone", "1+0x30")),
-            Map.entry("VenationLinkSiteOutdated", List.of("venation_link_peer_outdated", "1+0x30")),
             Map.entry("VenationLinkDeletesUnreplicated", List.of("venation_link_unreplicated_deleted", "0+0x25 1+0x4")),
             Map.entry("VenationLinkDeletesUnread", List.of("venation_link_unread_deleted", "0+0x25 1+0x4")),
             Map.entry("VenationLinkConsumerBlocked", List.of("venation_link_consumer_blocked", "1+0x30")),
@@ -245,7 +243,7 @@ final class MonitoringTest {
                         () -> { // the values of a peer can come and go between two reads
                             final Map<String, Object> status =
                                     JSON.std.mapFrom(run("", "top", "--at", page("node"), "--json", "--count", "1"));
-                            assertEquals(2, NodeStatusText.nodes(status).size());
+                            assertEquals(2, ((List<?>) status.get("nodes")).size());
                             return found(get(page("node"), "/metrics"), "# TYPE (\\w+)")
                                     .equals(((Map<?, ?>) status.get("metrics")).keySet());
                         });
