@@ -112,6 +112,7 @@ final class FormatExamples {
         made.addMerkleProof();
         made.addRecorded(recording);
         made.addDatagrams();
+        SessionExamples.transfers(folder).forEach(made::add);
         made.add("served-store", SessionExamples.servedStore(recording.unpack("store", folder)));
         made.add("link", SessionExamples.link(recording.unpack("journal", folder), folder.resolve("copy")));
         made.addRequests();
@@ -244,15 +245,6 @@ final class FormatExamples {
         add("store-record", Arrays.copyOfRange(files.get("store/journal-00000000"), 20_480, 20_640));
         add("segment-header", Arrays.copyOf(files.get("journal/frames-0000000000000004"), 4_096));
         add("signed-head", files.get("journal/heads-0000000000000000"));
-        add("requests", recording.messages("file/requests"));
-        add("replies", recording.messages("file/replies"));
-
-        final List<byte[]> offers = recording.messages("object/requests");
-        add(
-                "object-transfer",
-                offers.get(2),
-                recording.messages("object/replies").get(2),
-                offers.getLast());
     }
 
     /** Compares the sets of the invented digests 1, 2 and 2, 3. */

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.tree.TreeBatch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -12,8 +11,6 @@ import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -29,7 +26,7 @@ import java.util.zip.ZipInputStream;
  *   journal/                   six frames in two signed segments
  *   proof                      of frame 1 of the journal
  *   keys/                      the key that has signed, and one trusted node
- *   file/ directory/ object/   one transfer each, with the streams "requests", "frames" and "replies"
+ *   file/ directory/ object/   transfers in an earlier protocol, which no test reads
  * </pre>
  *
  * @param files by their paths in the archive.
@@ -99,17 +96,5 @@ record Recording(Map<String, byte[]> files) {
             }
         }
         return directory;
-    }
-
-    /** Returns the messages of a stream. In the file, each follows its length, a big-endian u16. */
-    List<byte[]> messages(final String path) {
-        final List<byte[]> messages = new ArrayList<>();
-        final ByteBuffer rest = ByteBuffer.wrap(files.get(path));
-        while (rest.hasRemaining()) {
-            final byte[] message = new byte[Short.toUnsignedInt(rest.getShort())];
-            rest.get(message);
-            messages.add(message);
-        }
-        return messages;
     }
 }

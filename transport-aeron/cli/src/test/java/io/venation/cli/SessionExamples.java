@@ -1,10 +1,16 @@
 package io.venation.cli;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
+
 import io.venation.Halves;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.codec.link.DurableDecoder;
 import io.venation.codec.link.FollowRequestDecoder;
 import io.venation.codec.link.MessageHeaderDecoder;
+import io.venation.codec.session.OpenReplyEncoder;
+import io.venation.codec.session.OpenRequestEncoder;
+import io.venation.codec.transfer.FileEndEncoder;
+import io.venation.codec.transfer.TransferRequestEncoder;
 import io.venation.hashing.Kernels;
 import io.venation.journal.Retention;
 import io.venation.link.internal.aeron.LinkAgent;
@@ -14,14 +20,23 @@ import io.venation.peer.StoreClient;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
+import io.venation.session.ControlWriter;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
+import io.venation.store.MemoryFrameStore;
+import io.venation.transfer.ReceiveAgent;
+import io.venation.transfer.ReceiveOptions;
+import io.venation.transfer.SendAgent;
+import io.venation.transfer.TransferSource;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.lang.foreign.Arena;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
@@ -32,6 +47,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * and the running digests, which depend on the random ids of Aeron's sessions.
  */
 final class SessionExamples implements AutoCloseable {
+    private static final int TRANSFER_STREAM_ID = 12_322;
     private static final int SERVED_STREAM_ID = 12_324;
     private static final int LINK_STREAM_ID = 12_326;
     private static final int MTU = 12_480;
@@ -44,6 +60,93 @@ final class SessionExamples implements AutoCloseable {
     private SessionExamples(final int controlStreamId) throws IOException {
         requests = new Tap(driver.aeron(), controlStreamId);
         replies = new Tap(driver.aeron(), (int) new Random(SEED).nextLong()); // as the client does
+    }
+
+    /** The control messages of a client, and those of its server. */
+    private record Messages(List<byte[]> requests, List<byte[]> replies) {}
+
+    /** Returns the examples of the handshake and of transfers by their names. Writes to a folder. */
+    static Map<String, List<byte[]>> transfers(final Path folder) throws Exception {
+        final Path file = Files.writeString(folder.resolve("hello.txt"), "hello");
+        Files.setAttribute(file, "unix:mode", 0644);
+        Files.setLastModifiedTime(file, FileTime.from(Recording.TIME));
+        final Messages files = transfer(file, new ReceiveOptions.Inbox(folder.resolve("inbox")));
+        try (MemoryFrameStore store = new MemoryFrameStore(Kernels.select(), Suite.DEFAULT.digestAlgorithm())) {
+            final Messages object = transfer(file, new ReceiveOptions.Store(store, Suite.DEFAULT));
+            final List<byte[]> offer = List.of(object.requests.get(1), object.replies.get(1), object.requests.get(2));
+            return Map.of(
+                    "handshake", handshake(),
+                    "requests", files.requests,
+                    "replies", files.replies,
+                    "object-transfer", offer);
+        }
+    }
+
+    /** Returns the first message of a sender and of its receiver, with invented ids and with their running digests. */
+    private static List<byte[]> handshake() throws Exception {
+        try (SessionExamples session = new SessionExamples(TRANSFER_STREAM_ID);
+                ControlWriter client = session.writer(TRANSFER_STREAM_ID);
+                ControlWriter server = session.writer((int) new Random(SEED).nextLong())) {
+            client.begin(new OpenRequestEncoder())
+                    .protocol(TransferRequestEncoder.SCHEMA_ID)
+                    .lowestVersion(TransferRequestEncoder.SCHEMA_VERSION)
+                    .highestVersion(TransferRequestEncoder.SCHEMA_VERSION)
+                    .sessionId(7)
+                    .replyStreamId(8)
+                    .framesSessionId(9);
+            client.end();
+            server.begin(new OpenReplyEncoder()).sessionId(7).version(TransferRequestEncoder.SCHEMA_VERSION);
+            server.end();
+            Turns.until(() -> client.flush() == 1 && server.flush() == 1);
+            session.await(1, 1);
+            return List.of(
+                    session.requests.messages().getFirst(),
+                    session.replies.messages().getFirst());
+        }
+    }
+
+    private ControlWriter writer(final int streamId) {
+        return new ControlWriter(driver.aeron().addExclusivePublication("aeron:ipc", streamId), Kernels.select());
+    }
+
+    private void await(final int requestCount, final int replyCount) throws Exception {
+        Turns.until(
+                () -> requests.messages().size() >= requestCount
+                        && replies.messages().size() >= replyCount,
+                requests,
+                replies);
+    }
+
+    /** Returns the messages of the transfer of a short file. */
+    private static Messages transfer(final Path file, final ReceiveOptions.Target target) throws Exception {
+        final ReceiveOptions options = new ReceiveOptions(target, _ -> true, "all", null, _ -> {});
+        try (SessionExamples session = new SessionExamples(TRANSFER_STREAM_ID);
+                ReceiveAgent receiver = new ReceiveAgent(session.context(), SessionEndpoint.ipc(), options, null);
+                SendAgent sender = new SendAgent(
+                        session.context(), SessionEndpoint.ipc(), new TransferSource.Files(file), Suite.DEFAULT)) {
+            Turns.until(() -> sender.summary() != null, sender, receiver, session.requests, session.replies);
+            assertNull(sender.summary().failure());
+            final boolean isObject = target instanceof ReceiveOptions.Store;
+            session.await(isObject ? 4 : 5, isObject ? 4 : 3);
+            final List<byte[]> requests = bodies(session.requests);
+            requests.forEach(SessionExamples::clearSource);
+            return new Messages(requests, bodies(session.replies));
+        }
+    }
+
+    /** Clears the fields that depend on the host, the path and the inode of a file. */
+    private static void clearSource(final byte[] message) {
+        final UnsafeBuffer buffer = new UnsafeBuffer(message);
+        final int templateId = new MessageHeaderDecoder().wrap(buffer, 0).templateId();
+        if (templateId == TransferRequestEncoder.TEMPLATE_ID) {
+            new TransferRequestEncoder()
+                    .wrap(buffer, MessageHeaderDecoder.ENCODED_LENGTH)
+                    .putSource(new byte[ReceiptLayout.DIGEST_LENGTH], 0, ReceiptLayout.DIGEST_LENGTH);
+        } else if (templateId == FileEndEncoder.TEMPLATE_ID) {
+            new FileEndEncoder()
+                    .wrap(buffer, MessageHeaderDecoder.ENCODED_LENGTH)
+                    .stamp(0);
+        }
     }
 
     /** Returns the requests for the position, the roots and a frame of a store, each followed by its reply. */
@@ -89,15 +192,16 @@ final class SessionExamples implements AutoCloseable {
                         SessionEndpoint::ipc,
                         new Halves.Copied(copy, "site-b", false, false, Retention.ALL, line -> {}))) {
             Turns.until(
-                    () -> !bodies(session.replies).isEmpty()
+                    () -> bodies(session.replies).size() > 1
                             && bodies(session.requests).stream().anyMatch(SessionExamples::reportsAll),
                     source,
                     sink,
                     session.requests,
                     session.replies);
             final List<byte[]> sent = bodies(session.requests);
+            // Each direction begins with a LaneSwitch.
             return List.of(
-                    withoutRandomIds(sent.getFirst()), bodies(session.replies).getFirst(), sent.getLast());
+                    withoutRandomIds(sent.get(1)), bodies(session.replies).get(1), sent.getLast());
         }
     }
 
