@@ -47,7 +47,6 @@ public enum Metric {
     LINK_BEHIND_SECONDS("time to copy", "Age of the last frame of this copy while it lacks later ones."),
     LINK_PEER_ALERT("alert", "1 if an operator must resolve a disagreement with the other site, else 0."),
     LINK_PEER_IN_EPOCH("in this epoch", "1 if the other site has seen the epoch of this one, else 0."),
-    LINK_PEER_OUTDATED("earlier release", "1 if one end of the connection runs a release without epochs, else 0."),
     LINK_CONNECTED("connected", "1 if the other site is connected, else 0."),
     LINK_STALLED("stalled", "1 if frames wait for a connected site, and the copy does not advance, else 0."),
     LINK_OVER_TCP("over TCP", "1 if the connection to the other site uses TCP instead of UDP, else 0."),
