@@ -6,10 +6,12 @@ import io.venation.bench.internal.measure.Figure;
 import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.RoundsCommand;
+import io.venation.bench.internal.measure.Spread;
 import io.venation.bench.internal.message.Lines;
 import io.venation.bench.internal.wan.EmulatedLine;
 import io.venation.cli.Console;
 import io.venation.cli.Interruption;
+import io.venation.cli.Json;
 import io.venation.cli.LineUnit;
 import io.venation.nativehash.ProcessDirectory;
 import java.io.IOException;
@@ -125,7 +127,7 @@ public final class BenchCommitCommand extends RoundsCommand {
             ClassCaches.await(Console.of(spec), List.of(Path.of(launcher)));
         }
         Interruption.defer();
-        final List<Map<String, Object>> rows;
+        final List<LoadPlot.Row> rows;
         try (ProcessDirectory folder = ProcessDirectory.create(directory.toAbsolutePath());
                 CommitSites sites = new CommitSites(folder.path(), roundTripNs, file)) {
             sites.start(chosen, postgres);
@@ -196,8 +198,8 @@ public final class BenchCommitCommand extends RoundsCommand {
     }
 
     /** Prints the medians of the rounds. Each ratio divides the figures of one round by those of PostgreSQL, or else of the floor. */
-    private List<Map<String, Object>> print(final Figures<Key> figures) {
-        final List<Map<String, Object>> rows = new ArrayList<>();
+    private List<LoadPlot.Row> print(final Figures<Key> figures) {
+        final List<LoadPlot.Row> rows = new ArrayList<>();
         output.line(
                 "%-12s %-16s %9s %9s %10s   %s", "load", "variant", "p50 µs", "p99 µs", "commits/s", "ratios of these");
         figures.forEach((key, _) -> {
@@ -208,17 +210,17 @@ public final class BenchCommitCommand extends RoundsCommand {
                     key.variant == baseline ? Map.of() : figures.row(new Key(key.load, baseline));
             final StringBuilder ratios = new StringBuilder();
             own.forEach((name, figure) -> {
-                final Map<String, Object> row = output.row(key.load + "-" + name, key.variant.label);
-                row.put("unit", name.equals(RATE) ? "commits/s" : "us");
-                figure.put(row, "median", "min", "max");
-                row.put("values", figure.values());
+                record Row(String unit, @Json.Inline Figure.Range range, List<Double> values) {}
+                record Ratio(String baseline, double ratio) {}
+                final String what = key.load + "-" + name;
+                final Row row = new Row(name.equals(RATE) ? "commits/s" : "us", figure.range(), Spread.finite(figure.values()));
+                Ratio ratio = null;
                 if (other.containsKey(name)) {
-                    final double ratio = figure.over(other.get(name)).median();
-                    row.put("baseline", baseline.label);
-                    row.put("ratio", ratio);
-                    ratios.append(String.format(Locale.ROOT, "%5.2f ", ratio));
+                    ratio = new Ratio(baseline.label, figure.over(other.get(name)).median());
+                    ratios.append(String.format(Locale.ROOT, "%5.2f ", ratio.ratio));
                 }
-                rows.add(row);
+                output.row(what, key.variant.label, row, ratio);
+                rows.add(new LoadPlot.Row(what, key.variant.label, figure.median()));
             });
             output.line(
                     "%-12s %-16s %,9.0f %,9.0f %,10.0f   %s",

@@ -47,14 +47,17 @@ public final class LoadPlot {
 
     private LoadPlot() {}
 
-    /** Returns the image for the JSON rows of {@code bench commit}, or null if they have no fixed rate. */
-    public static String svg(final List<? extends Map<?, ?>> rows) {
-        final Map<Object, List<Point>> curves = new LinkedHashMap<>();
-        for (final Map<?, ?> row : rows) {
-            final String what = row.get("what").toString();
+    /** Contains the fields that the plot uses of a row of {@code bench commit}. */
+    public record Row(String what, String variant, double median) {}
+
+    /** Returns the image for the rows of {@code bench commit}, or null if they have no fixed rate. */
+    public static String svg(final List<Row> rows) {
+        final Map<String, List<Point>> curves = new LinkedHashMap<>();
+        for (final Row row : rows) {
+            final String what = row.what;
             if (what.matches("rate-\\d+-rate")) {
                 final String load = what.substring(0, what.lastIndexOf('-'));
-                curves.computeIfAbsent(row.get("variant"), _ -> new ArrayList<>())
+                curves.computeIfAbsent(row.variant, _ -> new ArrayList<>())
                         .add(new Point(
                                 median(rows, what, row),
                                 median(rows, load + "-p50", row),
@@ -64,16 +67,15 @@ public final class LoadPlot {
         return curves.isEmpty() ? null : draw(curves);
     }
 
-    private static double median(final List<? extends Map<?, ?>> rows, final String what, final Map<?, ?> ofVariant) {
+    private static double median(final List<Row> rows, final String what, final Row ofVariant) {
         return rows.stream()
-                .filter(row ->
-                        what.equals(row.get("what")) && row.get("variant").equals(ofVariant.get("variant")))
-                .mapToDouble(row -> ((Number) row.get("median")).doubleValue())
+                .filter(row -> what.equals(row.what) && row.variant.equals(ofVariant.variant))
+                .mapToDouble(Row::median)
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static String draw(final Map<Object, List<Point>> curves) {
+    private static String draw(final Map<String, List<Point>> curves) {
         final List<Point> all = curves.values().stream().flatMap(List::stream).toList();
         final Axis x = Axis.of(all.stream().mapToDouble(Point::perSecond).toArray(), LEFT, RIGHT);
         final Axis y = Axis.of(
@@ -96,13 +98,13 @@ public final class LoadPlot {
         }
         svg.text((LEFT + RIGHT) / 2.0, BOTTOM + 38, "middle", "commits per second");
         int index = 0;
-        for (final Map.Entry<Object, List<Point>> curve : curves.entrySet()) {
+        for (final Map.Entry<String, List<Point>> curve : curves.entrySet()) {
             final String colour = COLOURS.get(index % COLOURS.size());
             final int keyY = TOP + 10 + 20 * index++;
             curve(svg, curve.getValue(), x, point -> y.place(point.p50Us), colour, "none");
             curve(svg, curve.getValue(), x, point -> y.place(point.p99Us), colour, "4 4");
             svg.rectangle(RIGHT + 30, keyY - 1, 24, 2, colour);
-            svg.text(RIGHT + 60, keyY + 4, "start", curve.getKey().toString().replace("peer:", ""));
+            svg.text(RIGHT + 60, keyY + 4, "start", curve.getKey().replace("peer:", ""));
         }
         return svg.document();
     }

@@ -12,6 +12,7 @@ import io.venation.bench.internal.stream.AeronWays;
 import io.venation.bench.internal.stream.SealedAeronWay;
 import io.venation.bench.internal.stream.Throughput;
 import io.venation.cli.Interruption;
+import io.venation.cli.Json;
 import io.venation.cli.LineUnit;
 import io.venation.nativehash.ProcessDirectory;
 import java.io.IOException;
@@ -142,13 +143,9 @@ public final class BenchHandshakeCommand extends RoundsCommand {
     private void row(final String variant, final Histogram times, final Figure session) {
         final double medianMs = times.getValueAtPercentile(MEDIAN) / 1e3;
         final double longestMs = times.getMaxValue() / 1e3;
-        final Map<String, Object> row = output.row("handshake", variant);
-        row.put("p50_ms", medianMs);
-        row.put("max_ms", longestMs);
-        row.put("handshakes", times.getTotalCount());
-        if (session != null) {
-            session.put(row, "session_gb_per_s", "session_gb_per_s_min", "session_gb_per_s_max");
-        }
+        record Row(double p50Ms, double maxMs, long handshakes, @Json.Inline Map<String, Double> session) {}
+        final Map<String, Double> speed = session == null ? null : session.range().named("session_gb_per_s");
+        output.row("handshake", variant, new Row(medianMs, longestMs, times.getTotalCount(), speed));
         output.line(
                 "%-34s %8.1f %8.1f" + (session == null ? "" : " %14.3f %7.3f..%-6.3f"),
                 variant,

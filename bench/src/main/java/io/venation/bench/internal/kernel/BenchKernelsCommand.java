@@ -116,7 +116,7 @@ public final class BenchKernelsCommand implements VenationCommand {
             peers(console, algorithm);
         }
         if (json) {
-            console.line(Json.of(figures.stream().map(KernelFigure::toMap).toList()));
+            console.line(Json.of(figures));
         } else {
             console.line("");
             KernelRatios.table(figures).forEach(console::line);

@@ -1,12 +1,11 @@
 package io.venation.bench.internal.kernel;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.CommandFailure;
+import io.venation.cli.Json;
 import io.venation.cli.VenationCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -37,14 +36,13 @@ public final class BenchPlotCommand implements VenationCommand {
     private static List<KernelFigure> read(final Path results) throws IOException {
         final String text = Files.readString(results);
         try {
-            final List<KernelFigure> figures = new ArrayList<>();
-            for (final Object row : JSON.std.listFrom(text)) {
-                figures.add(KernelFigure.of(row));
-            }
-            if (!figures.isEmpty()) {
+            final List<KernelFigure> figures = Json.parseList(KernelFigure.class, text);
+            if (figures != null
+                    && !figures.isEmpty()
+                    && figures.stream().allMatch(figure -> figure != null && figure.isComplete())) {
                 return figures;
             }
-        } catch (final IOException | IllegalArgumentException e) {
+        } catch (final IOException e) {
             throw notFigures(results, e);
         }
         throw notFigures(results, null);

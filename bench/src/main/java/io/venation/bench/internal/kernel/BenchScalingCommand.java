@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.Callable;
@@ -140,13 +139,9 @@ public final class BenchScalingCommand extends RoundsCommand {
         output.line("%7s %9s %19s %7s %15s", "threads", "GB/s", "min..max", "ratio", "min..max");
         gbPerS.forEach((count, speed) -> {
             final Figure ratio = speed.over(gbPerS.get(1));
-            final Map<String, Object> row = output.row();
-            row.put("machine", Machine.describe());
-            row.put("kernels", kernels);
-            row.put("threads", count);
-            row.put("rounds", rounds);
-            speed.put(row, "gb_per_s", "gb_per_s_min", "gb_per_s_max");
-            ratio.put(row, "ratio", "ratio_min", "ratio_max");
+            record Run(String machine, String kernels, int threads, int rounds) {}
+            final Run run = new Run(Machine.describe(), kernels, count, rounds);
+            output.row(null, null, run, speed.range().named("gb_per_s"), ratio.range().named("ratio"));
             output.line(
                     "%7d %9.3f %9.3f..%-8.3f %7.3f %7.3f..%-6.3f",
                     count, speed.median(), speed.min(), speed.max(), ratio.median(), ratio.min(), ratio.max());

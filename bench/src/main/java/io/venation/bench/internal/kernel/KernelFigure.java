@@ -1,9 +1,10 @@
 package io.venation.bench.internal.kernel;
 
 import io.venation.bench.internal.measure.Machine;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Objects;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.RunResult;
 
@@ -87,57 +88,11 @@ record KernelFigure(
                 result.getSecondaryResults().get("gc.alloc.rate.norm").getScore() / frames);
     }
 
-    /**
-     * Reads a row of the JSON output.
-     *
-     * @throws IllegalArgumentException if the value is not such a row.
-     */
-    static KernelFigure of(final Object value) {
-        if (!(value instanceof final Map<?, ?> row)) {
-            throw new IllegalArgumentException("row=" + value + ": must be an object");
-        }
-        return new KernelFigure(
-                text(row, "machine"),
-                text(row, "algorithm"),
-                text(row, "mechanism"),
-                text(row, "isa"),
-                number(row, "batch").intValue(),
-                number(row, "gb_per_s").doubleValue(),
-                number(row, "gb_per_s_min").doubleValue(),
-                number(row, "gb_per_s_max").doubleValue(),
-                number(row, "runs").intValue(),
-                number(row, "ns_per_frame").doubleValue(),
-                number(row, "bytes_allocated_per_frame").doubleValue());
-    }
-
-    private static String text(final Map<?, ?> row, final String key) {
-        if (row.get(key) instanceof final String text) {
-            return text;
-        }
-        throw new IllegalArgumentException(key + "=" + row.get(key) + ": must be a string");
-    }
-
-    private static Number number(final Map<?, ?> row, final String key) {
-        if (row.get(key) instanceof final Number number) {
-            return number;
-        }
-        throw new IllegalArgumentException(key + "=" + row.get(key) + ": must be a number");
-    }
-
-    Map<String, Object> toMap() {
-        final Map<String, Object> row = new LinkedHashMap<>();
-        row.put("machine", machine);
-        row.put("algorithm", algorithm);
-        row.put("mechanism", mechanism);
-        row.put("isa", isa);
-        row.put("batch", batch);
-        row.put("gb_per_s", gbPerS);
-        row.put("gb_per_s_min", gbPerSMin);
-        row.put("gb_per_s_max", gbPerSMax);
-        row.put("runs", runs);
-        row.put("ns_per_frame", nsPerFrame);
-        row.put("bytes_allocated_per_frame", bytesAllocatedPerFrame);
-        return row;
+    /** Returns whether parsed JSON has had all fields that a measurement cannot lack. */
+    boolean isComplete() {
+        return Stream.of(machine, algorithm, mechanism, isa).allMatch(Objects::nonNull)
+                && DoubleStream.of(batch, gbPerS, gbPerSMin, gbPerSMax, runs, nsPerFrame)
+                        .allMatch(value -> value > 0);
     }
 
     String line() {

@@ -47,20 +47,18 @@ final class Comparison {
 
     void print(final BenchOutput output, final String setting) {
         figures.print(output, setting);
+        record Load(long bytes, String setting) {}
+        record Costs(String unit, Map<String, Double> threads) {}
+        final Load load = new Load(byteCount, setting);
         threads.forEach((variant, costs) -> {
-            final Map<String, Object> row = output.row(name + "-threads", variant);
-            row.put("bytes", byteCount);
-            row.put("setting", setting);
-            row.put("unit", "s/GB");
-            row.put("threads", costs);
+            output.row(name + "-threads", variant, load, new Costs("s/GB", costs));
             output.line("%s-threads of %s", name, variant);
             ThreadTable.print(output, costs, "s/GB");
             if (!variant.startsWith("peer:")) {
-                final Map<String, Object> calculation = output.row(name + "-cores", variant);
-                calculation.put("bytes", byteCount);
-                calculation.put("setting", setting);
+                final CoreNeeds needs = new CoreNeeds(costs);
+                output.row(name + "-cores", variant, load, needs.fields());
                 output.line("%s-cores of %s: calculated from these times, not measured", name, variant);
-                new CoreNeeds(costs).print(output, calculation);
+                needs.print(output);
             }
         });
     }

@@ -2,6 +2,7 @@ package io.venation.bench.internal.lan;
 
 import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.ProcessorTimes;
+import io.venation.cli.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -43,26 +44,28 @@ final class CoreNeeds {
         return thread.substring(0, thread.indexOf(':'));
     }
 
-    /** Returns the calculation as fields of JSON. */
-    Map<String, Object> fields() {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("calculated", true);
-        fields.put("unit", "cores");
+    /** Contains the cores that one speed needs. */
+    record Cores(Map<String, Double> ends, Map<String, Double> threads) {}
+
+    /** Contains the calculation as fields of JSON. */
+    record Fields(
+            boolean isCalculated,
+            String unit,
+            @Json.Inline Map<String, Cores> speeds,
+            String busiestThread,
+            Double busiestThreadGbitPerS) {}
+
+    Fields fields() {
+        final Map<String, Cores> speeds = new LinkedHashMap<>();
         for (final int gigabits : GIGABITS) {
-            final Map<String, Object> needs = new LinkedHashMap<>();
-            needs.put("ends", cores(ends, gigabits));
-            needs.put("threads", cores(threads, gigabits));
-            fields.put("at_" + gigabits + "_gbit_per_s", needs);
+            speeds.put("at_" + gigabits + "_gbit_per_s", new Cores(cores(ends, gigabits), cores(threads, gigabits)));
         }
         final String busiest = busiest();
-        fields.put("busiest_thread", busiest);
-        fields.put("busiest_thread_gbit_per_s", busiest == null ? null : fullCoreGigabits(busiest));
-        return fields;
+        return new Fields(true, "cores", speeds, busiest, busiest == null ? null : fullCoreGigabits(busiest));
     }
 
-    /** Prints the table, and adds the {@link #fields} to a row. */
-    void print(final BenchOutput output, final Map<String, Object> row) {
-        row.putAll(fields());
+    /** Prints the table. */
+    void print(final BenchOutput output) {
         output.line("  %-28s %6d Gbit/s %6d Gbit/s", "cores at", GIGABITS[0], GIGABITS[1]);
         ends.forEach((end, total) -> {
             print(output, end, total);

@@ -1,6 +1,6 @@
 package io.venation.bench.internal.lan;
 
-import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.bench.internal.measure.CommandReport;
 import io.venation.bench.internal.wan.EmulatedLine.Command;
 import io.venation.bench.internal.wan.EmulatedLine.Site;
 import java.io.IOException;
@@ -22,9 +22,8 @@ final class SyncTransfer implements Transfer {
         this.build = build;
         final String store = "--store=" + lan.newFolder();
         final List<String> put = build.venation("store", "put", lan.file().toString(), store, "--json");
-        root = (String) JSON.std
-                .mapFrom(lan.line().start(Site.A, "store put", put).output())
-                .get("root");
+        root = CommandReport.parse(lan.line().start(Site.A, "store put", put).output())
+                .root();
         address = lan.newAddress(Site.A);
         server = lan.serve(build, Site.A, "store", "serve", store, "--listen=" + address);
     }

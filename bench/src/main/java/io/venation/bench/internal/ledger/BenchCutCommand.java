@@ -22,7 +22,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -102,14 +101,15 @@ public final class BenchCutCommand extends RoundsCommand {
                 start(folder.path(), network);
                 fill();
                 Rounds.run(0, rounds, _ -> {
-                    final Map<String, Object> row = measure(network);
+                    final Row row = measure(network);
+                    output.row("cut", null, row);
                     output.line(
                             "%,d writes merged after %.2f s, copied to their writer after %.2f s; longest other write %.0f ms, before %.0f ms",
                             writeCount,
-                            row.get("merged_s"),
-                            row.get("copied_s"),
-                            row.get("longest_ms"),
-                            row.get("longest_before_ms"));
+                            row.mergedS,
+                            row.copiedS,
+                            row.longestMs,
+                            row.longestBeforeMs);
                 });
             } finally {
                 CloseHelper.quietCloseAll(nodes);
@@ -175,7 +175,10 @@ public final class BenchCutCommand extends RoundsCommand {
                 && nodes.getLast().ledger().hasLatestState());
     }
 
-    private Map<String, Object> measure(final CutNetwork network) throws InterruptedException {
+    private record Row(
+            int entries, int writes, double mergedS, double copiedS, double longestMs, double longestBeforeMs) {}
+
+    private Row measure(final CutNetwork network) throws InterruptedException {
         final ClusterLedger writer = nodes.getLast().ledger();
         network.cut(List.of(MEMBER_COUNT + 1), List.of(1, 2, MEMBER_COUNT));
         final List<CompletableFuture<Integer>> writes = new ArrayList<>();
@@ -204,15 +207,8 @@ public final class BenchCutCommand extends RoundsCommand {
             writeRandom();
         }
 
-        final Map<String, Object> row = output.row();
-        row.put("what", "cut");
-        row.put("entries", entryCount);
-        row.put("writes", writeCount);
-        row.put("merged_s", (mergedNs - startNs) / 1e9);
-        row.put("copied_s", (System.nanoTime() - startNs) / 1e9);
-        row.put("longest_ms", longestMs);
-        row.put("longest_before_ms", beforeMs);
-        return row;
+        final double copiedS = (System.nanoTime() - startNs) / 1e9;
+        return new Row(entryCount, writeCount, (mergedNs - startNs) / 1e9, copiedS, longestMs, beforeMs);
     }
 
     private void writeRandom() throws InterruptedException {

@@ -239,11 +239,8 @@ public final class BenchLedgerCommand extends RoundsCommand {
         output.line(
                 "%-20s %,12.0f %,12.0f..%-,11.0f %,13.0f %9.2f %9.2f",
                 variant, figure.median(), figure.min(), figure.max(), smallMedian, medianMs, slowMs);
-        final Map<String, Object> row = output.row("ledger", variant);
-        figure.put(row, "commands_per_s", "commands_per_s_min", "commands_per_s_max");
-        row.put(SMALL_WINDOW_RATE, smallMedian);
-        row.put("p50_ms", medianMs);
-        row.put("p99_ms", slowMs);
+        record Row(double commandsPerSSmallWindow, double p50Ms, double p99Ms) {}
+        output.row("ledger", variant, figure.range().named("commands_per_s"), new Row(smallMedian, medianMs, slowMs));
     }
 
     private void measureFaults(final VenationLedger ledger) throws IOException, InterruptedException {
@@ -271,7 +268,7 @@ public final class BenchLedgerCommand extends RoundsCommand {
     /** Adds a row with one value. */
     private void row(final String variant, final String unit, final double value, final String text) {
         output.line("%-44s %s", variant, text);
-        output.row("ledger", variant).put(unit, value);
+        output.row("ledger", variant, Map.of(unit, value));
     }
 
     /** Adds a row with the median of some values, and their range. */
@@ -280,9 +277,7 @@ public final class BenchLedgerCommand extends RoundsCommand {
         final double median = Spread.of(values).median();
         final double most = values[values.length - 1];
         output.line("%-44s %.1f %s (median of %d; %.1f..%.1f)", variant, median, unit, values.length, values[0], most);
-        final Map<String, Object> row = output.row("ledger", variant);
-        row.put("median_" + unit, median);
-        row.put("max_" + unit, most);
+        output.row("ledger", variant, Map.of("median_" + unit, median), Map.of("max_" + unit, most));
     }
 
     private void measureMap(final VenationLedger ledger, final double treePerSecond)

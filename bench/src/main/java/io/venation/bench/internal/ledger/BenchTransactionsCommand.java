@@ -126,7 +126,7 @@ public final class BenchTransactionsCommand extends RoundsCommand {
 
     private void print() {
         figures.forEach((name, figure) -> {
-            figure.put(output.row("transactions", name), "median", "min", "max");
+            output.row("transactions", name, figure.range());
             final String range = " (" + Spread.digits(figure.min()) + " to " + Spread.digits(figure.max()) + ")";
             output.line("%-42s %,12.3f%s", name, figure.median(), figure.values().length > 1 ? range : "");
         });

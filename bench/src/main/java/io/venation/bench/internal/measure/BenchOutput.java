@@ -3,17 +3,18 @@ package io.venation.bench.internal.measure;
 import io.venation.cli.Console;
 import io.venation.cli.Json;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Prints the results of a benchmark: lines of text at once, or one JSON array of rows at the end. One thread. */
 public final class BenchOutput {
     private final CommandSpec spec;
     private final boolean isJson;
-    private final List<Map<String, Object>> rows = new ArrayList<>();
+    private final List<Row> rows = new ArrayList<>();
+
+    private record Row(String what, String variant, @Json.Inline List<Object> parts) {}
 
     public BenchOutput(final CommandSpec spec, final boolean isJson) {
         this.spec = spec;
@@ -27,18 +28,15 @@ public final class BenchOutput {
         }
     }
 
-    /** Adds a row to the JSON array. The caller puts the fields into the returned map. */
-    public Map<String, Object> row() {
-        rows.add(new LinkedHashMap<>());
-        return rows.getLast();
-    }
-
-    /** Adds a row that begins with the names of the measurement and of its variant. */
-    public Map<String, Object> row(final String what, final String variant) {
-        final Map<String, Object> row = row();
-        row.put("what", what);
-        row.put("variant", variant);
-        return row;
+    /**
+     * Adds a row to the JSON array.
+     *
+     * @param what    names the measurement, or is null.
+     * @param variant names its variant, or is null.
+     * @param parts   have the other fields, as in {@link Json#merged}.
+     */
+    public void row(final String what, final String variant, final Object... parts) {
+        rows.add(new Row(what, variant, Arrays.asList(parts)));
     }
 
     /** Prints the rows, if the output is JSON. */

@@ -2,6 +2,7 @@ package io.venation.bench.internal.measure;
 
 import java.util.Arrays;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.DoubleBinaryOperator;
 
 /** Contains one or more values of a quantity, in the order of the rounds. Immutable. */
@@ -54,11 +55,20 @@ public final class Figure {
         return new Figure(results);
     }
 
-    /** Puts the median and the extremes into three fields of a row. */
-    public void put(
-            final Map<String, Object> row, final String medianField, final String minField, final String maxField) {
-        row.put(medianField, median());
-        row.put(minField, min());
-        row.put(maxField, max());
+    /** Contains the median and the extremes of a figure. */
+    public record Range(double median, double min, double max) {
+        /** Returns them as the fields NAME, NAME_min and NAME_max of a row. */
+        public Map<String, Double> named(final String name) {
+            return new TreeMap<>(Map.of(name, median, name + "_min", min, name + "_max", max));
+        }
+    }
+
+    public Range range() {
+        return new Range(median(), min(), max());
+    }
+
+    /** Divides an amount by the median, and by the extremes. */
+    public Range rate(final double amount) {
+        return new Range(amount / median(), amount / max(), amount / min());
     }
 }

@@ -1,6 +1,5 @@
 package io.venation.bench.internal.measure;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.PlaneContext;
 import io.venation.cli.ChildJvm;
 import io.venation.cli.CommandFailure;
@@ -122,11 +121,11 @@ public final class Machine {
     }
 
     /** Runs {@code venation} with {@code --json} in a new JVM, and returns its report. */
-    public static Map<String, Object> venation(final String... words) throws IOException, InterruptedException {
+    public static CommandReport venation(final String... words) throws IOException, InterruptedException {
         final List<String> command = ChildJvm.command(
                 "io.venation.cli.VenationMain",
                 Stream.concat(Stream.of(words), Stream.of("--json")).toArray(String[]::new));
-        return JSON.std.mapFrom(run(command.toArray(String[]::new)));
+        return CommandReport.parse(run(command.toArray(String[]::new)));
     }
 
     /**

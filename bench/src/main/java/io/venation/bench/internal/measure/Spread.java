@@ -3,8 +3,7 @@ package io.venation.bench.internal.measure;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 
 /**
  * Summarizes repeated measurements. The interval contains the true median in 95 of 100 runs, whatever the distribution is,
@@ -19,6 +18,9 @@ public record Spread(double median, double low, double high) {
     public static final double NORMAL_95 = 1.96;
 
     private static final MathContext DIGITS = new MathContext(3);
+
+    /** Contains the JSON of a spread. */
+    public record Finite(Double median, Double low, Double high) {}
 
     /** Ignores the values that are NaN. */
     public static Spread of(final double... values) {
@@ -58,17 +60,18 @@ public record Spread(double median, double low, double high) {
         return Double.isFinite(value) ? new BigDecimal(value).round(DIGITS).toPlainString() : "none";
     }
 
-    public Map<String, Object> json() {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("median", finite(median));
-        fields.put("low", finite(low));
-        fields.put("high", finite(high));
-        return fields;
+    /** Returns the fields for JSON, without those that are not {@link #finite}. */
+    public Finite json() {
+        return new Finite(finite(median), finite(low), finite(high));
     }
 
     /** JSON has no number for an omitted round, or for a division by 0. A very short round can move no frame. */
     public static Double finite(final double value) {
         return Double.isFinite(value) ? value : null;
+    }
+
+    public static List<Double> finite(final double[] values) {
+        return Arrays.stream(values).mapToObj(Spread::finite).toList();
     }
 
     @Override

@@ -156,11 +156,8 @@ final class BridgeRate {
                 + " bytes, and no encryption";
         figures.print(output, setting);
         threads.forEach((variant, costs) -> {
-            final Map<String, Object> row = output.row(path.name() + "-threads", variant);
-            row.put("message_bytes", LENGTH);
-            row.put("setting", setting);
-            row.put("unit", COST);
-            row.put("threads", costs);
+            record Row(int messageBytes, String setting, String unit, Map<String, Double> threads) {}
+            output.row(path.name() + "-threads", variant, new Row(LENGTH, setting, COST, costs));
             output.line("%s-threads of %s", path.name(), variant);
             ThreadTable.print(output, costs, COST);
         });

@@ -5,7 +5,8 @@ import io.venation.bench.internal.measure.Figure;
 import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Spread;
 import io.venation.cli.Interruption;
-import java.util.Arrays;
+import io.venation.cli.Json;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -64,14 +65,9 @@ public final class RatioTable {
             final String variant,
             final Figure figure) {
         final Spread spread = figure.spread();
-        final Map<String, Object> row = output.row(quantity.what, variant);
-        row.put(lengthField, quantity.length);
-        row.put("setting", setting);
-        row.put("unit", quantity.unit);
-        row.putAll(spread.json());
-        row.put(
-                "values",
-                Arrays.stream(figure.values()).mapToObj(Spread::finite).toList());
+        record Row(String setting, String unit, @Json.Inline Spread.Finite spread, List<Double> values) {}
+        final Row row = new Row(setting, quantity.unit, spread.json(), Spread.finite(figure.values()));
+        output.row(quantity.what, variant, Map.of(lengthField, quantity.length), row);
         output.line(
                 "%-22s %,9d B  %-32s %10s %s%s",
                 quantity.what,

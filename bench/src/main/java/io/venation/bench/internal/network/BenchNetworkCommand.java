@@ -2,6 +2,7 @@ package io.venation.bench.internal.network;
 
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.bench.internal.measure.Check;
+import io.venation.bench.internal.measure.CommandReport;
 import io.venation.bench.internal.measure.Datagrams;
 import io.venation.bench.internal.measure.Figure;
 import io.venation.bench.internal.measure.Figures;
@@ -119,8 +120,8 @@ public final class BenchNetworkCommand extends RoundsCommand {
         final String served = "127.0.0.1:" + (port + 5);
         seconds.measure(0, rounds, round -> {
             Machine.writeRandom(file, mebibytes, random);
-            final String root = (String) Machine.venation("store", "put", file.toString(), "--store", source)
-                    .get("root");
+            final String root = Machine.venation("store", "put", file.toString(), "--store", source)
+                    .root();
             if (round == 0) {
                 server.start("store", "serve", "--store", source, "--listen", served);
                 server.awaitReport(0, "until interrupted");
@@ -156,8 +157,8 @@ public final class BenchNetworkCommand extends RoundsCommand {
         row(what, "seconds", times.median(), "%s", text);
     }
 
-    private void add(final String what, final Map<String, Object> report) {
-        seconds.add(what, ((Number) report.get("seconds")).doubleValue());
+    private void add(final String what, final CommandReport report) {
+        seconds.add(what, report.seconds());
     }
 
     // ---- single frames
@@ -312,6 +313,6 @@ public final class BenchNetworkCommand extends RoundsCommand {
     private void row(
             final String what, final String unit, final double value, final String text, final Object... arguments) {
         output.line("%-30s %s", what, String.format(Locale.ROOT, text, arguments));
-        output.row("network", what).put(unit, value);
+        output.row("network", what, Map.of(unit, value));
     }
 }

@@ -25,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -228,16 +227,13 @@ public final class BenchNodesCommand extends RoundsCommand {
     }
 
     private void row(final String variant, final Spread ms) {
-        final String range = String.format(Locale.ROOT, " (%.2f..%.2f)", ms.low(), ms.high());
-        final Map<String, Object> row = row(variant, "p50_ms", ms.median(), "%.2f ms" + range);
-        row.put("p50_ms_low", ms.low());
-        row.put("p50_ms_high", ms.high());
+        record Row(double p50Ms, double p50MsLow, double p50MsHigh) {}
+        output.line("%-28s %.2f ms (%.2f..%.2f)", variant, ms.median(), ms.low(), ms.high());
+        output.row("nodes", variant, new Row(ms.median(), ms.low(), ms.high()));
     }
 
-    private Map<String, Object> row(final String variant, final String key, final double value, final String format) {
+    private void row(final String variant, final String key, final double value, final String format) {
         output.line("%-28s " + format, variant, value);
-        final Map<String, Object> row = output.row("nodes", variant);
-        row.put(key, value);
-        return row;
+        output.row("nodes", variant, Map.of(key, value));
     }
 }

@@ -9,7 +9,6 @@ import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Digest;
 import java.io.IOException;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import picocli.CommandLine.Command;
@@ -84,7 +83,7 @@ public final class BenchWorkCommand extends RoundsCommand {
         final double median = ns.median() * factor;
         final double min = ns.min() * factor;
         final double max = ns.max() * factor;
-        output.row().putAll(Map.of("what", what, "median", median, "min", min, "max", max));
+        output.row(what, null, new Figure.Range(median, min, max));
         output.line("%-36s %6.1f  (%.1f to %.1f)", text, median, min, max);
     }
 }

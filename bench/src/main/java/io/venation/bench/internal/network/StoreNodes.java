@@ -1,5 +1,6 @@
 package io.venation.bench.internal.network;
 
+import io.venation.bench.internal.measure.CommandReport;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.MemberProcesses;
 import io.venation.cam.ReceiptSharding;
@@ -26,7 +27,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -155,10 +155,10 @@ final class StoreNodes implements AutoCloseable {
     }
 
     /** Stores a new file through the first node, and returns the report of the command. */
-    Map<String, Object> put(final Path file) throws IOException, InterruptedException {
-        final Map<String, Object> report = run(0, "store", "put", file.toString());
-        if (files.add(String.valueOf(report.get("root")))) {
-            copyCount += COPY_COUNT * ((Number) report.get("frames_durable")).longValue();
+    CommandReport put(final Path file) throws IOException, InterruptedException {
+        final CommandReport report = run(0, "store", "put", file.toString());
+        if (files.add(report.root())) {
+            copyCount += COPY_COUNT * report.framesDurable();
         }
         return report;
     }
@@ -208,7 +208,7 @@ final class StoreNodes implements AutoCloseable {
     }
 
     /** Runs a command on the store of the network through a node, and returns its report. */
-    Map<String, Object> run(final int node, final String... words) throws IOException, InterruptedException {
+    CommandReport run(final int node, final String... words) throws IOException, InterruptedException {
         return Machine.venation(Stream.concat(
                         Stream.of(words),
                         Stream.of(

@@ -139,7 +139,7 @@ public final class BenchPublishCommand implements VenationCommand {
             plot = draw(
                     "Delay of a commit against load",
                     "commit.svg",
-                    LoadPlot.svg(rows.get(COMMIT).all()));
+                    LoadPlot.svg(rows.get(COMMIT).as(LoadPlot.Row.class)));
         } else if (table.name().equals(KERNELS)) {
             plot = draw(
                     "GB/s by mechanism and library", "kernels.svg", BenchPlotCommand.svg(measure(KERNELS, results)));

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.bench.internal.measure.Figure;
 import io.venation.bench.internal.measure.Spread;
 import io.venation.cli.CommandFailure;
+import io.venation.cli.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,8 +41,9 @@ final class Rows {
         }
     }
 
-    List<Map<?, ?>> all() {
-        return rows;
+    /** Returns the rows as records. */
+    <T extends Record> List<T> as(final Class<T> type) throws IOException {
+        return Json.parseList(type, Json.of(rows));
     }
 
     /**

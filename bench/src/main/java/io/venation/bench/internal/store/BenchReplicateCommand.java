@@ -151,9 +151,8 @@ public final class BenchReplicateCommand extends RoundsCommand {
             print("round " + (round + 1), copySeconds, seconds.get(REPLICATE).last());
         });
         seconds.forEach((variant, figure) -> {
-            final Map<String, Object> row = output.row(REPLICATE, variant);
-            figure.put(row, "seconds", "seconds_min", "seconds_max");
-            row.put("gb_per_s", mebibytes * 1048576.0 / figure.median() / 1e9);
+            final double gbPerS = mebibytes * 1048576.0 / figure.median() / 1e9;
+            output.row(REPLICATE, variant, figure.range().named("seconds"), Map.of("gb_per_s", gbPerS));
         });
         print(
                 "median of " + rounds,
@@ -169,8 +168,8 @@ public final class BenchReplicateCommand extends RoundsCommand {
     }
 
     private static double replicate(final Path source, final Path target) throws IOException, InterruptedException {
-        final Map<String, Object> summary = Machine.venation("replicate", source.toString(), target.toString());
-        return ((Number) summary.get("seconds")).doubleValue();
+        return Machine.venation("replicate", source.toString(), target.toString())
+                .seconds();
     }
 
     private void print(final String label, final double cp, final double replicate) {

@@ -1,6 +1,7 @@
 package io.venation.bench.internal.store;
 
 import io.venation.bench.internal.measure.Check;
+import io.venation.bench.internal.measure.Figure;
 import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.RoundsCommand;
@@ -16,7 +17,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -341,32 +341,30 @@ public final class BenchStoreCommand extends RoundsCommand {
                 "", "GB/s", "min..max", "per second", "min..max", "ns each", "B each");
         final Map<String, List<String>> linesByWhat = new TreeMap<>();
         figures.forEach((operation, _) -> {
-            final Map<String, Object> row = output.row(operation.what(), operation.variant());
-            operation.put(row, figures);
-            row.putAll(details(operation));
+            output.row(operation.what(), operation.variant(), operation.fields(figures), details(operation));
             linesByWhat
                     .computeIfAbsent(operation.what(), _ -> new ArrayList<>())
-                    .add(line(operation, row));
+                    .add(line(operation));
         });
         linesByWhat.values().forEach(lines -> lines.forEach(line -> output.line("%s", line)));
     }
 
-    private String line(final Operation operation, final Map<String, Object> row) {
+    private String line(final Operation operation) {
+        final Figure ns = figures.get(operation);
         final StringBuilder line = new StringBuilder("%-32s ".formatted(operation.what() + ' ' + operation.variant()));
         line.append(
                 operation.bytesEach() == 0
                         ? " ".repeat(24)
-                        : format("%8.3f %7.3f..%-6.3f", row, "gb_per_s", "gb_per_s_min", "gb_per_s_max"));
-        line.append(format(" %,13.0f %,12.0f..%-,11.0f", row, "per_s", "per_s_min", "per_s_max"));
-        line.append(format(" %,12.0f %8.1f", row, "ns_each", Operation.ALLOCATED));
+                        : format("%8.3f %7.3f..%-6.3f", ns.rate((double) operation.bytesEach())));
+        line.append(format(" %,13.0f %,12.0f..%-,11.0f", ns.rate(1e9)));
+        line.append(String.format(Locale.ROOT, " %,12.0f %8.1f", ns.median(), operation.allocated(figures)));
         details(operation)
-                .forEach((field, value) ->
-                        line.append(format("  " + field + (value instanceof Double ? " %.2f" : " %s"), row, field)));
+                .forEach((field, value) -> line.append(
+                        String.format(Locale.ROOT, value instanceof Double ? "  %s %.2f" : "  %s %s", field, value)));
         return line.toString();
     }
 
-    private static String format(final String format, final Map<String, Object> row, final String... fields) {
-        return String.format(
-                Locale.ROOT, format, Arrays.stream(fields).map(row::get).toArray());
+    private static String format(final String format, final Figure.Range range) {
+        return String.format(Locale.ROOT, format, range.median(), range.min(), range.max());
     }
 }

@@ -13,8 +13,6 @@ import io.venation.nativehash.ProcessDirectory;
 import io.venation.replica.StoreReconciliation;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -51,8 +49,11 @@ public final class BenchSyncCommand extends RoundsCommand {
     private int differing;
 
     private final Figures<Operation> figures = new Figures<>();
-    /** Further fields of the row, from the last round. */
-    private final Map<String, Object> details = new LinkedHashMap<>();
+    /** The result of the last round. */
+    private StoreReconciliation.Result result;
+
+    /** The length of a list of all digests in that round. */
+    private long listLength;
 
     /** Called by picocli. */
     public BenchSyncCommand() {
@@ -77,39 +78,31 @@ public final class BenchSyncCommand extends RoundsCommand {
 
     private void measure(final SyncStores stores) {
         stores.putInEach(differing / 2);
-        final long listLength = stores.frameCount() * StoreFrames.KEY_LENGTH;
+        listLength = stores.frameCount() * StoreFrames.KEY_LENGTH;
         final long startNs = System.nanoTime();
-        final StoreReconciliation.Result result = stores.sync();
+        result = stores.sync();
         final long elapsedNs = System.nanoTime() - startNs;
         Check.that(result.frames().fetched() == differing / 2, "the sync copied the wrong number of frames");
         stores.syncBack();
         figures.add(SYNC, (double) elapsedNs);
         figures.add(SYNC, Operation.ALLOCATED, 0);
-        details.put("frames", frameCount);
-        details.put("frames_differing", differing);
-        details.put("frames_moved", result.frames().fetched());
-        details.put("bytes_moved", result.frames().fetched() * (long) LatticeFrame.LENGTH);
-        details.put("messages", result.messages());
-        details.put("message_bytes", result.messageBytes());
-        details.put("percent_of_list", 100.0 * result.messageBytes() / listLength);
     }
 
     private void report() {
-        final Map<String, Object> row = output.row(SYNC.what(), SYNC.variant());
-        SYNC.put(row, figures);
-        row.putAll(details);
+        record Frames(long frames, long framesDiffering, long framesMoved, long bytesMoved) {}
+        record Messages(int messages, long messageBytes, double percentOfList) {}
+        final long moved = result.frames().fetched();
+        final double percent = 100.0 * result.messageBytes() / listLength;
+        final Frames frames = new Frames(frameCount, differing, moved, moved * LatticeFrame.LENGTH);
+        final Messages messages = new Messages(result.messages(), result.messageBytes(), percent);
+        output.row(SYNC.what(), SYNC.variant(), SYNC.fields(figures), frames, messages);
         final Figure ns = figures.get(SYNC);
         output.line("%s", Machine.describe());
         output.line(
                 "%,d common frames, %d that differ, %d rounds: copied %d frames (%,d bytes)",
-                frameCount, differing, rounds, row.get("frames_moved"), row.get("bytes_moved"));
+                frameCount, differing, rounds, moved, frames.bytesMoved);
         output.line(
                 "%d messages, %,d bytes, %.3f %% of a list of all digests; %.3f s (%.3f..%.3f)",
-                row.get("messages"),
-                row.get("message_bytes"),
-                row.get("percent_of_list"),
-                ns.median() / 1e9,
-                ns.min() / 1e9,
-                ns.max() / 1e9);
+                messages.messages, messages.messageBytes, percent, ns.median() / 1e9, ns.min() / 1e9, ns.max() / 1e9);
     }
 }

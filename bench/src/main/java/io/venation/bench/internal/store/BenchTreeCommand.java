@@ -1,11 +1,11 @@
 package io.venation.bench.internal.store;
 
+import io.venation.bench.internal.measure.Figure;
 import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.receipt.Digest;
 import java.io.IOException;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -84,23 +84,13 @@ public final class BenchTreeCommand extends RoundsCommand {
         output.line("%,d entries in %,d frames of 12,288 bytes, %d rounds", entries, frames, rounds);
         output.line("%-26s %12s %25s %12s %8s", "", "per second", "min..max", "µs each", "B each");
         figures.forEach((operation, ns) -> {
-            final double allocated =
-                    figures.row(operation).get(Operation.ALLOCATED).min();
-            final Map<String, Object> row = output.row(operation.what(), operation.variant());
-            row.put("entries", entries);
-            row.put("frames", frames);
-            row.put("rounds", rounds);
-            Operation.putRate(row, "per_s", 1e9, ns);
-            row.put("us_each", ns.median() / 1e3);
-            row.put(Operation.ALLOCATED, allocated);
+            record Row(long entries, long frames, int rounds, double usEach, double bytesAllocatedEach) {}
+            final Row row = new Row(entries, frames, rounds, ns.median() / 1e3, operation.allocated(figures));
+            final Figure.Range rate = ns.rate(1e9);
+            output.row(operation.what(), operation.variant(), row, rate.named("per_s"));
             output.line(
                     "%-26s %,12.0f %,12.0f..%-,11.0f %12.3f %8.1f",
-                    operation.variant(),
-                    1e9 / ns.median(),
-                    1e9 / ns.max(),
-                    1e9 / ns.min(),
-                    ns.median() / 1e3,
-                    allocated);
+                    operation.variant(), rate.median(), rate.min(), rate.max(), row.usEach, row.bytesAllocatedEach);
         });
     }
 }

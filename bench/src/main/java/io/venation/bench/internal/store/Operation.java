@@ -4,8 +4,10 @@ import com.sun.management.ThreadMXBean;
 import io.venation.bench.internal.measure.Figure;
 import io.venation.bench.internal.measure.Figures;
 import io.venation.cli.Interruption;
+import io.venation.cli.Json;
 import java.lang.management.ManagementFactory;
-import java.util.Map;
+import java.util.Arrays;
+import java.util.List;
 
 /**
  * Names a measured operation on a store or an ordered map. Its main figure is the time of one operation in ns.
@@ -31,23 +33,17 @@ record Operation(String what, String variant, int count, long bytesEach) {
         figures.add(this, ALLOCATED, (double) allocatedBytes / count);
     }
 
-    /** Puts the results into a row of {@code bench store} or {@code bench sync}. */
-    void put(final Map<String, Object> row, final Figures<Operation> figures) {
+    /** Returns the results as fields of a row of {@code bench store} or {@code bench sync}. */
+    Record fields(final Figures<Operation> figures) {
+        record Each(double nsEach, double bytesAllocatedEach) {}
+        record Fields(long count, int rounds, @Json.Inline List<Object> results) {}
         final Figure ns = figures.get(this);
-        row.put("count", count);
-        row.put("rounds", ns.values().length);
-        if (bytesEach > 0) {
-            putRate(row, "gb_per_s", (double) bytesEach, ns);
-        }
-        putRate(row, "per_s", 1e9, ns);
-        row.put("ns_each", ns.median());
-        row.put(ALLOCATED, figures.row(this).get(ALLOCATED).min());
+        final Object speed = bytesEach > 0 ? ns.rate((double) bytesEach).named("gb_per_s") : null;
+        final Each each = new Each(ns.median(), allocated(figures));
+        return new Fields(count, ns.values().length, Arrays.asList(speed, ns.rate(1e9).named("per_s"), each));
     }
 
-    /** Divides an amount by the median time, and by the extremes. */
-    static void putRate(final Map<String, Object> row, final String field, final double amount, final Figure ns) {
-        row.put(field, amount / ns.median());
-        row.put(field + "_min", amount / ns.max());
-        row.put(field + "_max", amount / ns.min());
+    double allocated(final Figures<Operation> figures) {
+        return figures.row(this).get(ALLOCATED).min();
     }
 }

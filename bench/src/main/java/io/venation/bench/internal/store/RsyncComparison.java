@@ -1,14 +1,15 @@
 package io.venation.bench.internal.store;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.bench.internal.lan.Build;
 import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Check;
+import io.venation.bench.internal.measure.CommandReport;
 import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.RandomFile;
 import io.venation.bench.internal.measure.Rounds.Round;
 import io.venation.bench.internal.measure.Spread;
+import io.venation.cli.Json;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.Channels;
@@ -80,9 +81,9 @@ final class RsyncComparison {
             rsync(source, peer);
         }
         insertByte(own.resolve("file"), file, length / 2);
-        final Object sent = venation("replicate", "--incremental", source, own).get("sent_bytes");
-        Check.that(sent instanceof Number, "replicate did not report sent_bytes");
-        reportInsertion("replicate", file, own, ((Number) sent).longValue());
+        final Long sent = venation("replicate", "--incremental", source, own).sentBytes();
+        Check.that(sent != null, "replicate did not report sent_bytes");
+        reportInsertion("replicate", file, own, sent);
         if (hasRsync) {
             final Matcher stats = RSYNC_SENT.matcher(
                     Machine.run("rsync", "-a", "--no-whole-file", "--stats", "--no-h", source + "/", peer.toString()));
@@ -97,18 +98,15 @@ final class RsyncComparison {
         final Path source = files.directory();
         final Path store = folder.resolve("store");
         final Path restored = folder.resolve("restored");
-        final Object root = venation("store", "put", source, "--store", store).get("root");
+        final String root = venation("store", "put", source, "--store", store).root();
         venation("store", "get", root, restored, "--store", store);
         files.check(restored);
         Machine.settle();
         final long sourceBytes = Machine.diskBytes(source);
         final long storeBytes = Machine.diskBytes(store);
         final double ratio = (double) storeBytes / sourceBytes;
-        final Map<String, Object> row = output.row("store-size", "store");
-        row.put("files", files.count());
-        row.put("source_bytes", sourceBytes);
-        row.put("store_bytes", storeBytes);
-        row.put("ratio", Spread.finite(ratio));
+        record Row(long files, long sourceBytes, long storeBytes, Double ratio) {}
+        output.row("store-size", "store", new Row(files.count(), sourceBytes, storeBytes, Spread.finite(ratio)));
         output.line(
                 "store-size, %,d files: source %,d bytes, store %,d bytes, ratio %.3f",
                 files.count(), sourceBytes, storeBytes, ratio);
@@ -133,12 +131,12 @@ final class RsyncComparison {
                 peerName,
                 name -> times.get(name).median());
         for (final String name : names) {
-            final Map<String, Object> row = output.row(part, name.equals(OWN) ? name : "peer:" + name);
-            times.get(name).put(row, "seconds", "seconds_min", "seconds_max");
-            row.put("files", files.count());
-            if (hasRsync && name.equals(OWN)) {
-                row.put("ratio", times.get(OWN).median() / times.get(peerName).median());
-            }
+            record Row(@Json.Inline Map<String, Double> seconds, long files, Double ratio) {}
+            final Double ratio = hasRsync && name.equals(OWN)
+                    ? times.get(OWN).median() / times.get(peerName).median()
+                    : null;
+            final Row row = new Row(times.get(name).range().named("seconds"), files.count(), ratio);
+            output.row(part, name.equals(OWN) ? name : "peer:" + name, row);
         }
     }
 
@@ -179,10 +177,8 @@ final class RsyncComparison {
         Files.delete(copy);
         final long length = Files.size(file);
         final double percent = 100.0 * sentBytes / length;
-        final Map<String, Object> row = output.row("insertion", variant);
-        row.put("file_bytes", length);
-        row.put("sent_bytes", sentBytes);
-        row.put("sent_percent", percent);
+        record Row(long fileBytes, long sentBytes, double sentPercent) {}
+        output.row("insertion", variant, new Row(length, sentBytes, percent));
         output.line("insertion: %s sent %,d of %,d bytes, %.4f %%", variant, sentBytes, length, percent);
     }
 
@@ -205,9 +201,9 @@ final class RsyncComparison {
         Machine.run("rsync", "-a", source + "/", target.toString());
     }
 
-    private static Map<String, Object> venation(final Object... words) throws IOException, InterruptedException {
+    private static CommandReport venation(final Object... words) throws IOException, InterruptedException {
         final String[] arguments = Stream.concat(Stream.of(words).map(Object::toString), Stream.of("--json"))
                 .toArray(String[]::new);
-        return JSON.std.mapFrom(Machine.run(Build.current().venation(arguments).toArray(String[]::new)));
+        return CommandReport.parse(Machine.run(Build.current().venation(arguments).toArray(String[]::new)));
     }
 }

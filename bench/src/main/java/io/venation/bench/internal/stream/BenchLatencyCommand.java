@@ -135,19 +135,19 @@ public final class BenchLatencyCommand extends RoundsCommand {
     }
 
     private void row(final String transport, final String variant, final Map<String, Figure> micros) {
-        final Map<String, Object> row = output.row("ping-pong " + transport, variant);
-        row.put("frames_per_s", framesPerSecond);
-        micros.forEach((field, figure) -> figure.put(row, field, field + "_min", field + "_max"));
-        row.put("rounds", rounds);
+        record Load(long framesPerS, int rounds) {}
+        final Map<String, Double> times = new LinkedHashMap<>();
+        micros.forEach((field, figure) -> times.putAll(figure.range().named(field)));
+        output.row("ping-pong " + transport, variant, new Load(framesPerSecond, rounds), times);
         output.line(
                 "%-18s %10.1f %10.1f..%-10.1f %9.1f %10.1f %10.1f",
                 transport + ' ' + variant,
-                row.get("p50_us"),
-                row.get("p50_us_min"),
-                row.get("p50_us_max"),
-                row.get("p99_us"),
-                row.get("p999_us"),
-                row.get("max_us"));
+                micros.get("p50_us").median(),
+                micros.get("p50_us").min(),
+                micros.get("p50_us").max(),
+                micros.get("p99_us").median(),
+                micros.get("p999_us").median(),
+                micros.get("max_us").median());
     }
 
     /** Returns the time to seal one frame in the first-level cache, in microseconds. */

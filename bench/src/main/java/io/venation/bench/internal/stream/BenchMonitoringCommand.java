@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -98,10 +97,6 @@ public final class BenchMonitoringCommand extends RoundsCommand {
                     .sum();
             final double error = Spread.NORMAL_95 * Math.sqrt(squares / Math.max(1, values.length - 1) / values.length);
             return new Mean(mean, mean - error, mean + error);
-        }
-
-        Map<String, Object> json() {
-            return new TreeMap<>(Map.of("mean", mean, "low", low, "high", high));
         }
     }
 
@@ -226,12 +221,8 @@ public final class BenchMonitoringCommand extends RoundsCommand {
             // The system counts the time of a process in steps of 10 ms, so a median would be too coarse.
             final double cores =
                     Mean.of(figures.row(variant).get(OTHER_CORES).values()).mean();
-            final Map<String, Object> row = output.row();
-            row.put("variant", variant);
-            row.put("gb_per_s", speed.spread().json());
-            row.put("ratio", ratio.json());
-            row.put(READING, reading.json());
-            row.put(OTHER_CORES, cores);
+            record Row(Spread.Finite gbPerS, Spread.Finite ratio, Mean readingRatio, double otherCores) {}
+            output.row(null, variant, new Row(speed.spread().json(), ratio.json(), reading, cores));
             output.line(
                     FORMAT,
                     variant,

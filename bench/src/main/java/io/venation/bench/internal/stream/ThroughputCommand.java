@@ -9,7 +9,6 @@ import io.venation.cli.Interruption;
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Option;
@@ -58,12 +57,12 @@ public abstract class ThroughputCommand extends RoundsCommand {
             final double framesPerS = figure.median() * 1e9 / LatticeFrame.LENGTH;
             final double allocated =
                     figures.row(variant).get(Throughput.ALLOCATED).min();
-            final Map<String, Object> row = output.row(isSeal ? SEAL : what, isSeal ? "one thread, in cache" : variant);
-            row.put("setting", setting);
-            figure.put(row, "gb_per_s", "gb_per_s_min", "gb_per_s_max");
-            row.put("rounds", rounds);
-            row.put("frames_per_s", framesPerS);
-            row.put(Throughput.ALLOCATED, allocated);
+            record Row(String setting, int rounds, double framesPerS, double bytesAllocatedPerFrame) {}
+            output.row(
+                    isSeal ? SEAL : what,
+                    isSeal ? "one thread, in cache" : variant,
+                    figure.range().named("gb_per_s"),
+                    new Row(setting, rounds, framesPerS, allocated));
             output.line(
                     "%-34s %8.3f %7.3f..%-6.3f %,12.0f %9.2f",
                     (isSeal ? SEAL : what + ' ' + variant) + ' ' + setting,

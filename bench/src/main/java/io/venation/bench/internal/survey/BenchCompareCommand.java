@@ -8,11 +8,9 @@ import io.venation.cli.VenationCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -165,14 +163,15 @@ public final class BenchCompareCommand implements VenationCommand {
         return Math.min(factor, 1 / factor) < Results.NEAR_FACTOR;
     }
 
-    private static Map<String, Object> fields(final Difference difference) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", difference.name());
-        fields.put("a", difference.before().json());
-        fields.put("b", difference.after().json());
-        fields.put("change", Spread.finite(difference.change()));
-        fields.put("value_change", Spread.finite(difference.valueChange()));
-        fields.put("exceeds_noise", difference.isReliable() ? difference.exceedsNoise() : null);
-        return fields;
+    private static Record fields(final Difference difference) {
+        record Fields(
+                String name, Spread.Finite a, Spread.Finite b, Double change, Double valueChange, Boolean exceedsNoise) {}
+        return new Fields(
+                difference.name(),
+                difference.before().json(),
+                difference.after().json(),
+                Spread.finite(difference.change()),
+                Spread.finite(difference.valueChange()),
+                difference.isReliable() ? difference.exceedsNoise() : null);
     }
 }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -197,13 +198,9 @@ public final class BenchGuardCommand implements VenationCommand {
 
     private static void print(final BenchOutput output, final Guard.Verdict verdict) {
         final double[] values = verdict.values();
-        final Map<String, Object> row = output.row();
-        row.put("what", "guard");
-        row.put("ratio", verdict.name());
-        row.put("baseline", verdict.baseline());
-        row.put("at_least", verdict.limit());
-        row.put("measured", values);
-        row.put("ok", verdict.isOk());
+        record Row(String ratio, double baseline, double atLeast, List<Double> measured, boolean isOk) {}
+        final List<Double> measured = Arrays.stream(values).boxed().toList();
+        output.row("guard", null, new Row(verdict.name(), verdict.baseline(), verdict.limit(), measured, verdict.isOk()));
         output.line(
                 "%-34s %9.2f %9.2f %8.2f%8.2f%8.2f %s",
                 verdict.name(),

@@ -1,9 +1,9 @@
 package io.venation.bench.internal.survey;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.bench.internal.measure.Spread;
 import io.venation.bench.internal.survey.Series.Topic;
 import io.venation.cli.CommandFailure;
+import io.venation.cli.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -14,8 +14,8 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.DataFormatException;
 import org.HdrHistogram.Histogram;
@@ -154,43 +154,46 @@ record Results(
                         + " % of those of latency, because the cores were often near to each other.";
     }
 
-    Map<String, Object> json() {
-        final List<Object> figures = new ArrayList<>();
-        for (final Series each : series) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("topic", each.topic().name().toLowerCase(Locale.ROOT));
-            fields.put("name", each.name());
-            fields.put("unit", each.topic().unit);
-            fields.put("value", each.value().json());
-            if (each.topic().comparesPeaks()) {
-                fields.put("peak", each.peak().json());
-            }
-            if (each.baseline() != null) {
-                fields.put("baseline", each.baseline().name());
-                fields.put("ratio", each.ratio().json());
-            }
-            fields.put(
-                    "rounds",
-                    Stream.of(each.rounds())
-                            .map(ofJvm -> Arrays.stream(ofJvm)
-                                    .mapToObj(Spread::finite)
-                                    .toList())
-                            .toList());
-            figures.add(fields);
+    /** Contains the JSON of {@link #FILE}. The round trips are compressed histograms in Base64. */
+    record Stored(
+            Map<String, String> machine,
+            Double foreignLoad,
+            List<String> doubts,
+            List<StoredSeries> figures,
+            Map<String, String> roundTrips) {}
+
+    /** An omitted round is null. */
+    record StoredSeries(
+            Topic topic,
+            String name,
+            String unit,
+            Spread.Finite value,
+            Spread.Finite peak,
+            String baseline,
+            Spread.Finite ratio,
+            List<List<Double>> rounds) {
+        static StoredSeries of(final Series series) {
+            return new StoredSeries(
+                    series.topic(),
+                    series.name(),
+                    series.topic().unit,
+                    series.value().json(),
+                    series.topic().comparesPeaks() ? series.peak().json() : null,
+                    series.baseline() == null ? null : series.baseline().name(),
+                    series.baseline() == null ? null : series.ratio().json(),
+                    Stream.of(series.rounds()).map(Spread::finite).toList());
         }
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("machine", machine);
-        fields.put("foreign_load", foreignLoad);
-        fields.put("doubts", doubts());
-        fields.put("figures", figures);
+    }
+
+    Stored json() {
         final Map<String, String> histograms = new LinkedHashMap<>();
         roundTrips.forEach((name, histogram) -> {
             final ByteBuffer bytes = ByteBuffer.allocate(histogram.getNeededByteBufferCapacity());
             final int length = histogram.encodeIntoCompressedByteBuffer(bytes);
             histograms.put(name, Base64.getEncoder().encodeToString(Arrays.copyOf(bytes.array(), length)));
         });
-        fields.put("round_trips", histograms);
-        return fields;
+        return new Stored(
+                machine, foreignLoad, doubts(), series.stream().map(StoredSeries::of).toList(), histograms);
     }
 
     /** Reads {@link #FILE}, or the directory that contains it. */
@@ -202,30 +205,25 @@ record Results(
     /** Parses the JSON of {@link #json()}. The origin is for the message of a failure. */
     static Results parse(final String origin, final String text) {
         try {
-            return parse(JSON.std.mapFrom(text));
+            return parse(Json.parse(Stored.class, text));
         } catch (final IOException | DataFormatException | RuntimeException e) {
             throw new CommandFailure(origin + ": not a result of `venation bench all --out DIR`", e);
         }
     }
 
-    private static Results parse(final Map<String, Object> json) throws DataFormatException {
-        final Map<String, String> machine = new LinkedHashMap<>();
-        ((Map<?, ?>) json.get("machine")).forEach((name, value) -> machine.put((String) name, (String) value));
+    private static Results parse(final Stored json) throws DataFormatException {
         final List<Series> series = new ArrayList<>();
-        for (final Object each : (List<?>) json.get("figures")) {
-            final Map<?, ?> figure = (Map<?, ?>) each;
-            final Topic topic = Topic.valueOf(figure.get("topic").toString().toUpperCase(Locale.ROOT));
-            final double[][] rounds = ((List<?>) figure.get("rounds"))
-                    .stream().map(Results::numbers).toArray(double[][]::new);
-            series.add(new Series(
-                    topic, (String) figure.get("name"), rounds, find(series, topic, figure.get("baseline"))));
+        for (final StoredSeries figure : json.figures) {
+            final Topic topic = Objects.requireNonNull(figure.topic);
+            final double[][] rounds =
+                    figure.rounds.stream().map(Results::numbers).toArray(double[][]::new);
+            series.add(new Series(topic, figure.name, rounds, find(series, topic, figure.baseline)));
         }
         final Map<String, Histogram> roundTrips = new LinkedHashMap<>();
-        for (final Map.Entry<?, ?> entry : ((Map<?, ?>) json.get("round_trips")).entrySet()) {
-            roundTrips.put((String) entry.getKey(), Histogram.fromString((String) entry.getValue()));
+        for (final Map.Entry<String, String> entry : json.roundTrips.entrySet()) {
+            roundTrips.put(entry.getKey(), Histogram.fromString(entry.getValue()));
         }
-        final Results results =
-                new Results(machine, ((Number) json.get("foreign_load")).doubleValue(), series, roundTrips);
+        final Results results = new Results(Objects.requireNonNull(json.machine), json.foreignLoad, series, roundTrips);
         if (series.isEmpty() || series.stream().anyMatch(each -> each.rounds().length == 0)) {
             throw new DataFormatException("figures or rounds are missing");
         }
@@ -240,10 +238,9 @@ record Results(
         return Stream.of(figure.rounds()).mapToInt(ofJvm -> ofJvm.length).toArray();
     }
 
-    private static double[] numbers(final Object list) {
-        return ((List<?>) list)
-                .stream()
-                        .mapToDouble(value -> value == null ? Double.NaN : ((Number) value).doubleValue())
-                        .toArray();
+    private static double[] numbers(final List<Double> list) {
+        return list.stream()
+                .mapToDouble(value -> value == null ? Double.NaN : value)
+                .toArray();
     }
 }

@@ -288,11 +288,8 @@ public final class BenchLinkCommand extends RoundsCommand {
             output.line(
                     "  %-19s %6.1f Mbit/s (%.1f..%.1f), %.2f x BBR",
                     name, figure.median(), figure.min(), figure.max(), ratio);
-            final Map<String, Object> row = output.row("link", name);
-            row.putAll(settings.toMap());
-            figure.put(row, "mbit_per_s", "mbit_per_s_min", "mbit_per_s_max");
-            row.put("ratio_to_bbr", ratio);
-            row.put("rounds", rounds);
+            record Row(double ratioToBbr, int rounds) {}
+            output.row("link", name, settings.fields(), figure.range().named("mbit_per_s"), new Row(ratio, rounds));
         });
     }
 
@@ -313,12 +310,9 @@ public final class BenchLinkCommand extends RoundsCommand {
                 medianMs / roundTripMs,
                 longestMs,
                 longestMs / roundTripMs);
-        final Map<String, Object> row = output.row("link switchover", kills ? "killed" : "planned");
-        row.putAll(settings.toMap());
-        row.put("messages_per_s", Switchovers.MESSAGES_PER_SECOND);
-        row.put("p50_ms", medianMs);
-        row.put("max_ms", longestMs);
-        row.put("each_ms", Arrays.stream(pausesMs).boxed().toList());
+        record Row(long messagesPerS, double p50Ms, double maxMs, List<Double> eachMs) {}
+        final Row row = new Row(Switchovers.MESSAGES_PER_SECOND, medianMs, longestMs, Spread.finite(pausesMs));
+        output.row("link switchover", kills ? "killed" : "planned", settings.fields(), row);
     }
 
     private void delay(final LineSettings settings, final LineTransfers transfers, final String parity)
@@ -343,15 +337,10 @@ public final class BenchLinkCommand extends RoundsCommand {
                 p999Ms,
                 fsyncP50Ms,
                 fsyncP99Ms);
-        final Map<String, Object> row = output.row("link delay", "parity " + parity);
-        row.putAll(settings.toMap());
-        row.put("stream_mbit_per_s", delayBytesPerSecond / 125e3);
-        row.put("open", isDelayOpen);
-        row.put("p50_ms", p50Ms);
-        row.put("p95_ms", p95Ms);
-        row.put("p99_ms", p99Ms);
-        row.put("p999_ms", p999Ms);
-        row.put("fsync_p50_ms", fsyncP50Ms);
-        row.put("fsync_p99_ms", fsyncP99Ms);
+        record Load(double streamMbitPerS, boolean isOpen) {}
+        record Row(double p50Ms, double p95Ms, double p99Ms, double p999Ms, double fsyncP50Ms, double fsyncP99Ms) {}
+        final Load load = new Load(delayBytesPerSecond / 125e3, isDelayOpen);
+        final Row row = new Row(p50Ms, p95Ms, p99Ms, p999Ms, fsyncP50Ms, fsyncP99Ms);
+        output.row("link delay", "parity " + parity, settings.fields(), load, row);
     }
 }

@@ -1,9 +1,8 @@
 package io.venation.bench.internal.wan;
 
-import java.util.LinkedHashMap;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /**
  * Describes an emulated line. Both directions are equal.
@@ -46,19 +45,15 @@ public record LineSettings(
                 megabits * 125_000L, roundTripNs, queueNs, otherLoss, otherBurst, late, outageNs, outagePeriodNs);
     }
 
-    Map<String, Object> toMap() {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("line_mbit_per_s", bytesPerSecond / 125e3);
-        fields.put("round_trip_ms", roundTripNs / 1e6);
-        fields.put("queue_ms", queueNs / 1e6);
-        fields.put("loss_percent", loss * 100);
-        fields.put("burst", burst);
-        fields.put("reordered_percent", reordered * 100);
-        if (outageNs > 0) {
-            fields.put("outage_ms", outageNs / 1e6);
-            fields.put("outage_every_ms", outagePeriodNs / 1e6);
-        }
-        return fields;
+    /** Returns the settings as fields of a row. */
+    List<Record> fields() {
+        record Line(double lineMbitPerS, double roundTripMs, double queueMs) {}
+        record Faults(double lossPercent, int burst, double reorderedPercent) {}
+        record Outage(double outageMs, double outageEveryMs) {}
+        return Arrays.asList(
+                new Line(bytesPerSecond / 125e3, roundTripNs / 1e6, queueNs / 1e6),
+                new Faults(loss * 100, burst, reordered * 100),
+                outageNs > 0 ? new Outage(outageNs / 1e6, outagePeriodNs / 1e6) : null);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.venation.bench.internal.wan;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.aeron.driver.Configuration;
 import io.venation.bench.internal.measure.Check;
+import io.venation.bench.internal.measure.CommandReport;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.RandomFile;
 import io.venation.bench.internal.wan.EmulatedLine.Command;
@@ -111,7 +111,7 @@ final class LineTransfers {
     }
 
     private static double seconds(final Command command) throws IOException, InterruptedException {
-        return ((Number) JSON.std.mapFrom(command.output()).get("seconds")).doubleValue();
+        return CommandReport.parse(command.output()).seconds();
     }
 
     /** Returns the bytes per second of kernel TCP. */
@@ -160,7 +160,7 @@ final class LineTransfers {
     private static String put(final EmulatedLine line, final Path content, final String store)
             throws IOException, InterruptedException {
         final Command put = line.startVenation(Site.A, "store", "put", content.toString(), "--store", store, "--json");
-        return (String) JSON.std.mapFrom(put.output()).get("root");
+        return CommandReport.parse(put.output()).root();
     }
 
     /**

@@ -1,10 +1,13 @@
 package io.venation.bench.internal.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.cli.Json;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -73,11 +76,12 @@ final class KernelPlotTest {
     }
 
     @Test
-    void shouldReadBackWhatJsonSays() {
-        for (final KernelFigure figure : FIGURES) {
-            assertEquals(figure, KernelFigure.of(figure.toMap()));
-        }
-        assertThrows(IllegalArgumentException.class, () -> KernelFigure.of(List.of()));
+    void shouldReadBackWhatJsonSays() throws IOException {
+        assertEquals(FIGURES, Json.parseList(KernelFigure.class, Json.of(FIGURES)));
+        final String json = Json.of(FIGURES.getFirst());
+        assertTrue(Json.parse(KernelFigure.class, json).isComplete());
+        assertFalse(Json.parse(KernelFigure.class, json.replace("gb_per_s_min", "other")).isComplete());
+        assertThrows(IOException.class, () -> Json.parse(KernelFigure.class, "[]"));
     }
 
     @Test

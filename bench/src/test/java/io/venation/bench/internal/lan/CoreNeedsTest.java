@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class CoreNeedsTest {
     @Test
     void shouldScaleOnlyTheThreadsThatGrowWithTheTransfer() {
-        final Map<String, Object> fields = new CoreNeeds(Map.of(
+        final CoreNeeds.Fields fields = new CoreNeeds(Map.of(
                         "sender: java", 1.0,
                         "sender: media driver", 2.0,
                         "sender: C2 CompilerThre", 9.0,
@@ -18,20 +18,19 @@ final class CoreNeedsTest {
                         "unsampled", 9.0))
                 .fields();
         assertEquals(
-                Map.of(
-                        "ends",
+                new CoreNeeds.Cores(
                         Map.of("sender", 3.75, "receiver", 5.0),
-                        "threads",
                         Map.of("sender: java", 1.25, "sender: media driver", 2.5, "receiver: media driver", 5.0)),
-                fields.get("at_10_gbit_per_s"));
+                fields.speeds().get("at_10_gbit_per_s"));
         assertEquals(
-                Map.of("sender", 9.375, "receiver", 12.5), ((Map<?, ?>) fields.get("at_25_gbit_per_s")).get("ends"));
-        assertEquals("receiver: media driver", fields.get("busiest_thread"));
-        assertEquals(2.0, fields.get("busiest_thread_gbit_per_s"));
+                Map.of("sender", 9.375, "receiver", 12.5), 
+                fields.speeds().get("at_25_gbit_per_s").ends());
+        assertEquals("receiver: media driver", fields.busiestThread());
+        assertEquals(2.0, fields.busiestThreadGbitPerS());
     }
 
     @Test
     void shouldNameNoThreadIfNoneWasSampled() {
-        assertNull(new CoreNeeds(Map.of("unsampled", 1.0)).fields().get("busiest_thread"));
+        assertNull(new CoreNeeds(Map.of("unsampled", 1.0)).fields().busiestThread());
     }
 }

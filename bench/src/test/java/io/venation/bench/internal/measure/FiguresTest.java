@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -39,8 +38,8 @@ final class FiguresTest {
 
     @Test
     void shouldDivideRoundByRound() {
-        final Map<String, Object> row = new HashMap<>();
-        new Figure(8, 1, 6, 4).over(new Figure(1, 1, 3, 1)).put(row, "ratio", "ratio_min", "ratio_max");
+        final Map<String, Double> row =
+                new Figure(8, 1, 6, 4).over(new Figure(1, 1, 3, 1)).range().named("ratio");
         assertEquals(Map.of("ratio", 3.0, "ratio_min", 1.0, "ratio_max", 8.0), row);
     }
 }
