@@ -21,8 +21,8 @@ import java.util.SequencedMap;
 import java.util.UUID;
 
 /**
- * Finds the notes of a journal by the lengths in its receipts. It needs no stored index, which a sink of an earlier release would not
- * maintain. It caches the notes of each segment until that file changes. Any thread.
+ * Finds the notes of a journal by the lengths in its receipts. It needs no stored index.
+ * It caches the notes of each segment until that file changes. Any thread.
  */
 final class NoteSearch {
     private static final int DIRECTORY_LIMIT = 4_096;

@@ -12,6 +12,7 @@ import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.journal.internal.Watermark;
+import io.venation.link.internal.write.MessageWriter;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
@@ -55,9 +56,6 @@ public record StreamStatus(
     /** The warning after {@code link promote --alone}. */
     public static final String ALONE_WARNING =
             "this original is alone, so Kafka's acks=all means only durable here. That ends when another site has caught up";
-
-    /** The clocks of two sites can differ a little. */
-    static final long CLOCK_TOLERANCE_MS = 10_000;
 
     /** A journal takes its space in steps of up to this length. */
     private static final long FULL_BYTES = 256 * 1024;
@@ -182,8 +180,8 @@ public record StreamStatus(
             }
             sites.forEach(site -> addWarnings(warnings, site, state));
             addConsumerWarnings(warnings, directory, control);
-            if (aheadMs > CLOCK_TOLERANCE_MS) {
-                warnings.add(clockWarning(aheadMs));
+            if (aheadMs > MessageWriter.CLOCK_TOLERANCE_MS) {
+                warnings.add(MessageWriter.clockWarning(aheadMs));
             }
             return new StreamStatus(
                     role(state),
@@ -287,13 +285,6 @@ public record StreamStatus(
                         + directory + " " + name + " --shared");
             }
         }
-    }
-
-    static String clockWarning(final long aheadMs) {
-        return String.format(
-                Locale.ROOT,
-                "the time of the stream is %,d s ahead of this clock. Times never fall, so new messages get that time until the clock reaches it. Check the clocks of the sites",
-                aheadMs / 1_000);
     }
 
     /** Returns how many sites copy this one: they are connected, or have confirmed frames in this epoch. */

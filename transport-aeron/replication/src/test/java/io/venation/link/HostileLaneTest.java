@@ -141,7 +141,7 @@ final class HostileLaneTest extends LinkSites {
     @Test
     void shouldRefuseASinkOfAnotherVersion() throws Exception {
         final Protocol earlier =
-                new Protocol(LinkProtocol.PROTOCOL.schemaId(), 4, 4, Protocol.Frames.TO_CLIENT, "sink", "source", "");
+                new Protocol(LinkProtocol.PROTOCOL.schemaId(), 4, Protocol.Frames.TO_CLIENT, "sink", "source", "");
         try (LinkAgent source = source("a")) {
             final Forger forger = new Forger(List.of(lane(1), follow("a")));
             final ClientSession session =
@@ -150,7 +150,7 @@ final class HostileLaneTest extends LinkSites {
             Turns.until(() -> forger.failure != null, source, Turns.of(session::doWork));
             session.close();
 
-            assertTrue(forger.failure.contains("no common version"), forger.failure);
+            assertTrue(forger.failure.contains("Stop Venation at all sites, upgrade it"), forger.failure);
             assertEquals(List.of(), Halves.control(source).peers());
         }
     }

@@ -148,7 +148,7 @@ final class SinkSession extends LinkSession<SinkLane> {
     @Override
     public int onTurn() {
         if (input == null) {
-            input = new FrameInput(channel, false);
+            input = new FrameInput(channel);
             beatNs = env.clock().nanoTime();
         }
         if (pingNs != 0 && tryPing(pingNs)) {

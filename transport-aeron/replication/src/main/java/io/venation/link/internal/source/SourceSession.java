@@ -102,7 +102,7 @@ final class SourceSession extends LinkSession<SourceLane> {
     @Override
     public void onOpen() {
         access = new StreamAccess(streams, reporter, env, channel.node());
-        output = new FrameOutput(channel, false, env.totals());
+        output = new FrameOutput(channel, env.totals());
 
         line = channel.line();
         beatNs = env.clock().nanoTime();

@@ -53,7 +53,6 @@ public final class LinkProtocol {
         return new Protocol(
                 FollowRequestEncoder.SCHEMA_ID,
                 FollowRequestEncoder.SCHEMA_VERSION,
-                FollowRequestEncoder.SCHEMA_VERSION,
                 Protocol.Frames.TO_CLIENT,
                 "sink",
                 "source",
