@@ -218,7 +218,8 @@ class SecureConnectionTest {
 
     private static SSLSocket greet(final SSLSocket socket) throws IOException {
         socket.getOutputStream()
-                .write(HexFormat.of().parseHex("1800" + "1000010014000100" + "0700000000000000" + "0100000002000000"));
+                .write(HexFormat.of()
+                        .parseHex("1c00" + "1400010014000200" + "0700000000000000" + "0100000002000000" + "00000000"));
         return socket;
     }
 
