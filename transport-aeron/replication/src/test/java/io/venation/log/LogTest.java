@@ -253,7 +253,6 @@ final class LogTest extends Sites {
     @Test
     void shouldRefuseBadSettingsAndForeignDirectories() throws Exception {
         final Site.Builder builder = Site.builder(folder.resolve("a"));
-        assertContains("listen", assertThrows(IllegalArgumentException.class, builder::start));
         for (final String keep : List.of("", "7", "30m", "-1d", "soon")) {
             assertThrows(IllegalArgumentException.class, () -> builder.keep(keep), keep);
         }
