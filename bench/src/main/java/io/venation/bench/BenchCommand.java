@@ -1,18 +1,10 @@
 package io.venation.bench;
 
 import io.venation.bench.internal.commit.BenchCommitCommand;
-import io.venation.bench.internal.handshake.BenchHandshakeCommand;
 import io.venation.bench.internal.kernel.BenchKernelsCommand;
-import io.venation.bench.internal.kernel.BenchPlotCommand;
-import io.venation.bench.internal.kernel.BenchScalingCommand;
 import io.venation.bench.internal.lan.BenchLanCommand;
-import io.venation.bench.internal.ledger.BenchCutCommand;
 import io.venation.bench.internal.ledger.BenchLedgerCommand;
-import io.venation.bench.internal.ledger.BenchTransactionsCommand;
 import io.venation.bench.internal.message.BenchMessagesCommand;
-import io.venation.bench.internal.network.BenchNetworkCommand;
-import io.venation.bench.internal.network.BenchNodesCommand;
-import io.venation.bench.internal.network.BenchWorkCommand;
 import io.venation.bench.internal.publish.BenchPublishCommand;
 import io.venation.bench.internal.store.BenchReplicateCommand;
 import io.venation.bench.internal.store.BenchStoreCommand;
@@ -20,7 +12,6 @@ import io.venation.bench.internal.store.BenchSyncCommand;
 import io.venation.bench.internal.store.BenchTreeCommand;
 import io.venation.bench.internal.stream.BenchIpcCommand;
 import io.venation.bench.internal.stream.BenchLatencyCommand;
-import io.venation.bench.internal.stream.BenchMonitoringCommand;
 import io.venation.bench.internal.stream.BenchRingCommand;
 import io.venation.bench.internal.stream.BenchUdpCommand;
 import io.venation.bench.internal.survey.BenchAllCommand;
@@ -42,22 +33,13 @@ import picocli.CommandLine.Spec;
             BenchCompareCommand.class,
             BenchPublishCommand.class,
             BenchKernelsCommand.class,
-            BenchPlotCommand.class,
-            BenchScalingCommand.class,
             BenchReplicateCommand.class,
             BenchMessagesCommand.class,
             BenchIpcCommand.class,
             BenchUdpCommand.class,
             BenchRingCommand.class,
             BenchLatencyCommand.class,
-            BenchMonitoringCommand.class,
-            BenchHandshakeCommand.class,
-            BenchWorkCommand.class,
-            BenchNodesCommand.class,
             BenchLedgerCommand.class,
-            BenchCutCommand.class,
-            BenchTransactionsCommand.class,
-            BenchNetworkCommand.class,
             BenchTreeCommand.class,
             BenchStoreCommand.class,
             BenchSyncCommand.class,

@@ -44,8 +44,6 @@ final class BenchCommandTest {
             strings = {
                 "replicate --rounds 0",
                 "replicate --files 0",
-                "cut --writes 50001",
-                "monitoring --rounds 0",
                 "messages --sizes 15",
                 "lan --mb 0"
             })

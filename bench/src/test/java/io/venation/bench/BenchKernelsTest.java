@@ -1,6 +1,5 @@
 package io.venation.bench;
 
-import static io.venation.bench.BenchRuns.assertRows;
 import static io.venation.bench.BenchRuns.command;
 import static io.venation.bench.BenchRuns.output;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.bench.internal.kernel.KernelPlot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,9 +34,7 @@ final class BenchKernelsTest {
         final List<Object> rows = JSON.std.listFrom(output);
         assertTrue(rows.size() >= 3, rows::toString);
         final Path results = Files.writeString(directory.resolve("results.json"), output);
-        final Path plotAgain = directory.resolve("again.svg");
-        output("bench", "plot", results.toString(), plotAgain.toString());
-        assertEquals(-1, Files.mismatch(plot, plotAgain));
+        assertEquals(Files.readString(plot), KernelPlot.svg(results));
         for (final Object row : rows) {
             assertEquals(
                     Set.of(
@@ -64,22 +62,5 @@ final class BenchKernelsTest {
         final String error = new String(process.getErrorStream().readAllBytes(), UTF_8);
         assertEquals(2, process.waitFor(), error);
         assertTrue(error.contains("--peer=" + peer + "=" + library + ": the library has no function "), error);
-    }
-
-    @Test
-    void shouldRefuseToPlotAnythingElse() throws IOException, InterruptedException {
-        final Path results = Files.writeString(directory.resolve("results.json"), "[{\"machine\": 1}]");
-        final Path plot = directory.resolve("plot.svg");
-        final Process process =
-                command("bench", "plot", results.toString(), plot.toString()).start();
-        final String error = new String(process.getErrorStream().readAllBytes(), UTF_8);
-        assertEquals(1, process.waitFor(), error);
-        assertTrue(error.contains(results + ": not the output of"), error);
-        assertTrue(Files.notExists(plot));
-    }
-
-    @Test
-    void shouldPrintRowsOfScaling() throws IOException, InterruptedException {
-        assertRows(2, "scaling --rounds 1 --threads 2");
     }
 }

@@ -26,8 +26,7 @@ final class BenchStreamsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "latency --seconds 1 --rate 1000 --rounds 1, 4",
-        "handshake --seconds 1 --strangers 100 --rounds 1, 4"
+        "latency --seconds 1 --rate 1000 --rounds 1, 4"
     })
     @Tag("long")
     void shouldPrintRowsOfLongerRuns(final String benchmark, final int rowCount)
@@ -36,7 +35,7 @@ final class BenchStreamsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"monitoring --rounds 1 --warm-up 0, 3", "ipc --rounds 1 --millis 50 --workers 1, 5"})
+    @CsvSource({"ipc --rounds 1 --millis 50 --workers 1, 5"})
     @Tag("nightly")
     void shouldPrintRows(final String benchmark, final int rowCount) throws IOException, InterruptedException {
         assertRows(rowCount, benchmark);

@@ -37,7 +37,7 @@ final class TutorialsTest {
             ":409", ":199",
             "--page 409", "--page 199",
             "--out before", "--out before --jvms 2 --rounds 1 --millis 2",
-            "--out after", "--out after --jvms 1 --rounds 1 --millis 2 --also 'work --rounds 1 --millis 1'",
+            "--out after", "--out after --jvms 1 --rounds 1 --millis 2 --also 'ring --rounds 1 --millis 1'",
             "tune ipc", "tune ipc --seconds 1");
 
     /** A person waits for the first line of a server, and for a condition that the page describes. */

@@ -27,7 +27,7 @@ import java.lang.ref.Reference;
  * <p>One thread, that of the kernels.
  */
 public final class ProofOfWork {
-    /** Zero bits of a valid proof. On average, one core with AVX2 works for it for up to a minute: {@code venation bench work}. */
+    /** Zero bits of a valid proof. On average, one core with AVX2 works for it for up to a minute. */
     public static final int ZERO_BITS = 23;
     /** Nonces for {@link #find} that fill all lanes of the kernels. */
     public static final int BATCH_COUNT = 16;

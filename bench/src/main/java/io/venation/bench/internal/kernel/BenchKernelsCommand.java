@@ -122,7 +122,7 @@ public final class BenchKernelsCommand implements VenationCommand {
             KernelRatios.table(figures).forEach(console::line);
         }
         if (plot != null) {
-            BenchPlotCommand.write(figures, plot);
+            Files.writeString(plot, KernelPlot.svg(figures));
         }
         return 0;
     }

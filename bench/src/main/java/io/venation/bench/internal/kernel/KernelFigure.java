@@ -2,9 +2,6 @@ package io.venation.bench.internal.kernel;
 
 import io.venation.bench.internal.measure.Machine;
 import java.util.Locale;
-import java.util.Objects;
-import java.util.stream.DoubleStream;
-import java.util.stream.Stream;
 import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.RunResult;
 
@@ -86,13 +83,6 @@ record KernelFigure(
                 runs,
                 ns / frames,
                 result.getSecondaryResults().get("gc.alloc.rate.norm").getScore() / frames);
-    }
-
-    /** Returns whether parsed JSON has had all fields that a measurement cannot lack. */
-    boolean isComplete() {
-        return Stream.of(machine, algorithm, mechanism, isa).allMatch(Objects::nonNull)
-                && DoubleStream.of(batch, gbPerS, gbPerSMin, gbPerSMax, runs, nsPerFrame)
-                        .allMatch(value -> value > 0);
     }
 
     String line() {

@@ -1,6 +1,10 @@
 package io.venation.bench.internal.kernel;
 
 import io.venation.bench.internal.measure.Svg;
+import io.venation.cli.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -9,7 +13,7 @@ import java.util.Locale;
  * Draws kernel results as an SVG bar chart in GB/s. Each algorithm has a group of bars; all bars use one scale. A line
  * across each bar shows the range from the slowest to the fastest iteration.
  */
-final class KernelPlot {
+public final class KernelPlot {
     private static final int WIDTH = 900;
     private static final int MARGIN = 16;
     private static final int BAR_X = 250;
@@ -29,6 +33,11 @@ final class KernelPlot {
         final double fastest =
                 figures.stream().mapToDouble(KernelFigure::gbPerSMax).max().orElse(0);
         scaleGbPerS = roundUp(fastest);
+    }
+
+    /** Returns the chart of a file with the output of {@code bench kernels --json}. */
+    public static String svg(final Path results) throws IOException {
+        return svg(Json.parseList(KernelFigure.class, Files.readString(results)));
     }
 
     /** Returns the chart of one or more results. */

@@ -1,5 +1,5 @@
 /**
- * Measures ledgers, also during faults: {@code bench ledger}, {@code cut} and {@code transactions}.
+ * Measures ledgers, also during faults: {@code bench ledger}.
  *
  * <p>Each member is a process, so on few cores the result depends mostly on the wait for a core. The warm-up takes 40
  * s, and 80 s more for receipts. The JVMs still compile afterwards, with a low priority.
@@ -14,12 +14,5 @@
  * leader. So the rates with receipts are not comparable.
  *
  * <p>To see when a paused member has caught up, the benchmark pauses another one, and waits for the next answer.
- *
- * <p>In {@code bench transactions}, three processes keep both ledgers on Aeron Cluster. The clients use {@code runOnce}
- * and {@code retry}, and share their balances, so a transfer needs no read.
- *
- * <p>{@code bench cut} has four nodes in one process. Almost every write changes another leaf, so the writer then
- * copies almost the whole map. The longest write also includes compilation, garbage collection and the compaction of a
- * journal.
  */
 package io.venation.bench.internal.ledger;

@@ -1,7 +1,7 @@
 package io.venation.bench.internal.publish;
 
 import io.venation.bench.internal.commit.LoadPlot;
-import io.venation.bench.internal.kernel.BenchPlotCommand;
+import io.venation.bench.internal.kernel.KernelPlot;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.cli.ChildJvm;
 import io.venation.cli.Console;
@@ -142,7 +142,7 @@ public final class BenchPublishCommand implements VenationCommand {
                     LoadPlot.svg(rows.get(COMMIT).as(LoadPlot.Row.class)));
         } else if (table.name().equals(KERNELS)) {
             plot = draw(
-                    "GB/s by mechanism and library", "kernels.svg", BenchPlotCommand.svg(measure(KERNELS, results)));
+                    "GB/s by mechanism and library", "kernels.svg", KernelPlot.svg(measure(KERNELS, results)));
         }
         final String caption =
                 rows.keySet().stream().map(each -> "`bench " + each + "`").collect(Collectors.joining(", "));

@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
         })
 public final class BenchAllCommand implements VenationCommand {
     private static final List<String> OTHERS =
-            List.of("kernels", "replicate", "store", "tree", "sync", "handshake", "link", "ledger", "network");
+            List.of("kernels", "replicate", "store", "tree", "sync", "link", "ledger");
 
     /** A heap that grows touches new pages, which is slow in a virtual machine. That would slow down the libraries that allocate. */
     private static final List<String> SURVEY_OPTIONS = List.of("-Xmn32m");

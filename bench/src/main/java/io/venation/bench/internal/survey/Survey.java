@@ -1,7 +1,7 @@
 package io.venation.bench.internal.survey;
 
 import io.venation.aeron.LatticePlane;
-import io.venation.bench.internal.kernel.BenchScalingCommand;
+import io.venation.bench.internal.kernel.SealScaling;
 import io.venation.bench.internal.measure.Figure;
 import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
@@ -210,8 +210,7 @@ final class Survey {
 
     private void scaling() throws IOException, InterruptedException, ExecutionException {
         final String one = "1 thread";
-        BenchScalingCommand.measure(
-                        BenchScalingCommand.powersOfTwo(),
+        SealScaling.measure(
                         Math.ceilDiv(rounds, SCALING_FACTOR),
                         warmUpNs,
                         SCALING_FACTOR * durationNs)

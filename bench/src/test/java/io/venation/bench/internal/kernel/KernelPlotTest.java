@@ -1,8 +1,6 @@
 package io.venation.bench.internal.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.cli.Json;
@@ -79,9 +77,7 @@ final class KernelPlotTest {
     void shouldReadBackWhatJsonSays() throws IOException {
         assertEquals(FIGURES, Json.parseList(KernelFigure.class, Json.of(FIGURES)));
         final String json = Json.of(FIGURES.getFirst());
-        assertTrue(Json.parse(KernelFigure.class, json).isComplete());
-        assertFalse(Json.parse(KernelFigure.class, json.replace("gb_per_s_min", "other")).isComplete());
-        assertThrows(IOException.class, () -> Json.parse(KernelFigure.class, "[]"));
+        assertEquals(json, Json.of(Json.parse(KernelFigure.class, json)));
     }
 
     @Test
