@@ -130,12 +130,10 @@ public final class FileTreeImporter {
         return stored();
     }
 
-    /** Starts to store a source in steps. The caller continues with {@link #step} and can do other work in between. */
-    public void begin(final Path source) {
-        begin(source, SourceOptions.STRICT, new OmittedEntries());
-    }
-
-    /** Starts to store the selected entries of a source in steps. The frames of a discarded file stay in the sink, unreachable. */
+    /**
+     * Starts to store the selected entries of a source in steps. The caller continues with {@link #step} and can do other
+     * work in between. The frames of a discarded file stay in the sink, unreachable.
+     */
     public void begin(final Path source, final SourceOptions options, final OmittedEntries omitted) {
         abandon();
         files.reset();

@@ -13,17 +13,6 @@ import java.nio.file.Path;
  */
 public record FileTreeScan(long bytes, long files) {
     /**
-     * Reads a source.
-     *
-     * @param source absolute path of a file or directory.
-     * @return the totals.
-     * @throws FileTreeException for the first FIFO, socket, device or unreadable entry.
-     */
-    public static FileTreeScan of(final Path source) {
-        return of(source, SourceOptions.STRICT);
-    }
-
-    /**
      * Counts the selected entries of a source. Unless the options are strict, it ignores failures below the root: the job reports them.
      *
      * @param source  absolute path of a file or directory.

@@ -6,13 +6,11 @@ import io.venation.file.internal.SourceCalls;
 import io.venation.file.internal.source.AccessControlList;
 import io.venation.file.internal.source.FileChanged;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -75,14 +73,6 @@ public final class FileTreeWalk implements AutoCloseable {
     private int failureCount;
     private int pauseCount;
     private boolean isVisitDue;
-    private boolean keepsAttributes;
-    private BasicFileAttributes attributes;
-
-    /** Creates a walk with {@link SourceOptions#STRICT} that reads the {@link #attributes} of each entry in {@link #next}. */
-    public FileTreeWalk(final Path root) {
-        this(root, SourceOptions.STRICT, new OmittedEntries());
-        keepsAttributes = true;
-    }
 
     /**
      * Creates a walk.
@@ -115,14 +105,6 @@ public final class FileTreeWalk implements AutoCloseable {
      * @throws FileTreeException in a strict walk, for a FIFO, socket or device, and for a path that no target accepts.
      */
     public boolean next() throws IOException {
-        final boolean hasStep = advance();
-        if (hasStep && keepsAttributes) {
-            attributes = readAttributes();
-        }
-        return hasStep;
-    }
-
-    private boolean advance() throws IOException {
         if (relative == null) {
             moveTo(PathBytes.bytes(root.toAbsolutePath()), new byte[0]);
             isVisitDue = true;
@@ -198,21 +180,6 @@ public final class FileTreeWalk implements AutoCloseable {
             return Path.of(SourceCalls.place(levels.element().descriptor));
         }
         return isRoot() ? root : PathBytes.resolve(Path.of(SourceCalls.place(parent)), name);
-    }
-
-    /** Returns the attributes of the entry. A walk with options reads them now, so prefer {@link #state} there. */
-    public BasicFileAttributes attributes() {
-        try {
-            return keepsAttributes ? attributes : readAttributes();
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private BasicFileAttributes readAttributes() throws IOException {
-        return isRoot() || kind == Kind.DIRECTORY_END
-                ? Files.readAttributes(place(), BasicFileAttributes.class)
-                : Files.readAttributes(place(), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     }
 
     /**

@@ -51,8 +51,6 @@ public final class TargetFileTree implements AutoCloseable {
     private static final byte[] SOURCE = {};
     /** A longer file gets its own fsync. */
     private static final long BATCHED_LENGTH_LIMIT = 1 << 20;
-    /** Stands for the unknown mode of a source. It takes no rights from an existing directory. */
-    private static final int UNLIMITED = 0777;
 
     private final DirectoryHandle root;
     private final byte[] top;
@@ -166,12 +164,10 @@ public final class TargetFileTree implements AutoCloseable {
         return path;
     }
 
-    /** Creates the directory for the source, unless that is the root. */
-    public void begin() throws IOException {
-        begin(UNLIMITED);
-    }
-
-    /** Does the same as {@link #begin()}. An existing directory loses the rights that the source's mode denies to other users. */
+    /**
+     * Creates the directory for the source, unless that is the root. An existing directory loses the rights that the
+     * source's mode denies to other users.
+     */
     public void begin(final int sourceMode) throws IOException {
         try {
             if (top.length == 0) {
@@ -201,10 +197,6 @@ public final class TargetFileTree implements AutoCloseable {
         }
         begin(sourceMode);
         return CopiedModes.narrowed(root.mode(), sourceMode & CopiedModes.FILE_BITS) == root.mode();
-    }
-
-    public void makeDirectory(final byte[] relative) throws IOException {
-        makeDirectory(relative, UNLIMITED);
     }
 
     /** Creates a directory. An existing one loses the rights that the source's mode denies to other users. */
@@ -314,14 +306,9 @@ public final class TargetFileTree implements AutoCloseable {
      * @param mode     permission bits.
      * @param modified modification time.
      * @param since    the file must have been put there at this time or later.
+     * @param owner    of the file, or null for any.
      * @return false also if the file cannot be examined.
      */
-    public boolean isInPlace(
-            final byte[] relative, final long length, final int mode, final FileTime modified, final FileTime since) {
-        return isInPlace(relative, length, mode, modified, since, null);
-    }
-
-    /** Also requires an owner, unless it is null. */
     public boolean isInPlace(
             final byte[] relative,
             final long length,

@@ -140,34 +140,13 @@ public final class SnapshotWriter {
     /**
      * Creates a snapshot and pins it. Then unpins the earlier snapshot with this name, if there is one.
      *
-     * @param name    a name that {@link #requireValid} accepts.
-     * @param root    root of a file, directory or ordered map in the store.
-     * @param created the current time.
-     * @return the snapshot.
-     * @throws SnapshotException if the name is invalid, or if a frame reachable from the root is missing.
-     */
-    public Snapshot replace(final String name, final Digest root, final Instant created) {
-        return replace(name, root, OptionalInt.empty(), created);
-    }
-
-    /**
-     * Replaces a snapshot with one that records the mode of its source.
-     *
-     * @param name    a name that {@link #requireValid} accepts.
-     * @param root    root of a file, directory or ordered map in the store.
-     * @param topMode mode of that file or directory, 0..07777. Without it, a restore makes the top entry private.
-     * @param created the current time.
-     * @return the snapshot.
-     * @throws SnapshotException if the name is invalid, or if a frame reachable from the root is missing.
-     */
-    public Snapshot replace(final String name, final Digest root, final OptionalInt topMode, final Instant created) {
-        return replace(name, root, topMode, 0, created);
-    }
-
-    /**
-     * Replaces a snapshot with one that can be incomplete. See {@link #replace(String, Digest, OptionalInt, Instant)}.
-     *
+     * @param name         a name that {@link #requireValid} accepts.
+     * @param root         root of a file, directory or ordered map in the store.
+     * @param topMode      mode of that file or directory, 0..07777. Without it, a restore makes the top entry private.
      * @param missingCount entries of the source that the directory {@code root} lacks; 0 if it is complete.
+     * @param created      the current time.
+     * @return the snapshot.
+     * @throws SnapshotException if the name is invalid, or if a frame reachable from the root is missing.
      */
     public Snapshot replace(
             final String name,

@@ -175,17 +175,6 @@ final class LiveSourceTest {
     }
 
     @Test
-    void shouldKeepTheAttributesOfAStepWithoutOptions() throws Exception {
-        shell("printf abcd >log");
-        walk = new FileTreeWalk(source);
-        file = new LiveFile(walk);
-        assertTrue(walk.next());
-        assertTrue(walk.next());
-        Files.delete(walk.place());
-        assertEquals(4, walk.attributes().size());
-    }
-
-    @Test
     void shouldFailAtGrowthIfStrict() throws Exception {
         shell("printf abcd >log");
         start(source.resolve("log"), SourceOptions.STRICT);

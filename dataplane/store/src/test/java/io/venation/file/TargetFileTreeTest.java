@@ -52,7 +52,7 @@ final class TargetFileTreeTest {
 
         Copy(final TargetOptions options) throws IOException {
             tree = new TargetFileTree(target, new byte[0], false, null, options);
-            tree.begin();
+            tree.begin(0777);
         }
 
         FileSink begin(final String path, final byte[] content) throws IOException {
@@ -210,7 +210,7 @@ final class TargetFileTreeTest {
             copy.file("full", bytes("new"));
             copy.file("empty", bytes("new"));
             for (final String name : List.of(tooLong, "file", "link")) {
-                copy.tree.makeDirectory(bytes(name));
+                copy.tree.makeDirectory(bytes(name), 0777);
                 copy.file(name + "/x", bytes("new"));
                 copy.tree.deferDirectory(bytes(name), 0755, TIME);
             }
@@ -235,7 +235,7 @@ final class TargetFileTreeTest {
         Files.createSymbolicLink(target.resolve("door"), folder.resolve("outside"));
         try (Copy copy = new Copy(deleting())) {
             copy.begin("abandoned", bytes("new")).discard();
-            copy.tree.makeDirectory(bytes("kept"));
+            copy.tree.makeDirectory(bytes("kept"), 0777);
             copy.file("replaced", bytes("new"));
             copy.tree.keep(bytes("skipped"));
             copy.tree.confirmCompleteScan();
@@ -309,7 +309,7 @@ final class TargetFileTreeTest {
             try (Copy copy = new Copy(options())) {
                 copy.committer.commit(copy.begin("file", bytes(text)), 0600, time);
                 copy.tree.deferLink(bytes("link"), bytes("nowhere"), time);
-                copy.tree.makeDirectory(bytes("directory"));
+                copy.tree.makeDirectory(bytes("directory"), 0777);
                 copy.tree.deferDirectory(bytes("directory"), 0700, time);
             }
             for (final String name : List.of("file", "link", "directory")) {
@@ -330,7 +330,7 @@ final class TargetFileTreeTest {
                 copy.committer.commit(sink, 0600, TIME);
             }
             copy.tree.deferLink(bytes("link"), bytes("nowhere"), TIME, owner);
-            copy.tree.makeDirectory(bytes("directory"));
+            copy.tree.makeDirectory(bytes("directory"), 0777);
             copy.tree.deferDirectory(bytes("directory"), 0700, TIME, owner);
         }
         for (final String name : List.of("equal", "new", "link", "directory")) {
@@ -413,7 +413,7 @@ final class TargetFileTreeTest {
             copy.file("file", bytes("new"));
         }
         assertFalse(DirectoryHandle.isEmpty(cache));
-        try (FileTreeWalk walk = new FileTreeWalk(cache)) {
+        try (FileTreeWalk walk = new FileTreeWalk(cache, SourceOptions.STRICT, new OmittedEntries())) {
             assertTrue(walk.next());
             assertTrue(walk.next());
             assertEquals(FileTreeWalk.Kind.DIRECTORY_END, walk.kind());

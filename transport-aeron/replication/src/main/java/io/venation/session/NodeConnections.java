@@ -97,20 +97,6 @@ public final class NodeConnections implements AutoCloseable {
      * @param early    a TCP connection to its listener, or null.
      * @param keys     contains the key of this node and the trusted nodes. Changes take effect within seconds.
      * @param clock    measures all deadlines.
-     * @return the connections.
-     */
-    public static NodeConnections begin(
-            final SessionEndpoint endpoint, final EarlySocket early, final KeyDirectory keys, final NanoClock clock) {
-        return begin(endpoint, early, keys, clock, TcpFallback.ofProperties());
-    }
-
-    /**
-     * Starts to connect to a listener, as above.
-     *
-     * @param endpoint of the first session.
-     * @param early    a TCP connection to its listener, or null.
-     * @param keys     contains the key of this node and the trusted nodes.
-     * @param clock    measures all deadlines.
      * @param tcp      when the sessions use TCP.
      * @return the connections.
      */

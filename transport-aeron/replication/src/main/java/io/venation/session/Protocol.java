@@ -15,18 +15,6 @@ import io.venation.codec.session.FailureCode;
 public record Protocol(int schemaId, int version, Frames frames, String client, String server, String command) {
     private static final int FIRST_STREAM_ID = 12_288;
 
-    /** Ignores the lowest version. */
-    public Protocol(
-            final int schemaId,
-            final int lowestVersion,
-            final int version,
-            final Frames frames,
-            final String client,
-            final String server,
-            final String command) {
-        this(schemaId, version, frames, client, server, command);
-    }
-
     /** Direction of the sealed frames of a session. */
     public enum Frames {
         /** The client sends frames, after the handshake. The server can discard earlier ones. */

@@ -288,15 +288,6 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     }
 
     /**
-     * Returns the version of the protocol that both ends use.
-     *
-     * @return that of the protocol.
-     */
-    public final int version() {
-        return protocol.version();
-    }
-
-    /**
      * Returns the suite of the frames that the peer sends.
      *
      * @return its suite; null if it sends none.

@@ -38,23 +38,6 @@ public record TransferSummary(
         String failure,
         PathStatus path) {
 
-    /** Creates a summary without a network path. */
-    public TransferSummary(
-            final String peer,
-            final String name,
-            final long bytes,
-            final long files,
-            final long frames,
-            final long shared,
-            final long nanos,
-            final long rejected,
-            final String kernel,
-            final byte[] chainHead,
-            final Digest root,
-            final String failure) {
-        this(peer, name, bytes, files, frames, shared, nanos, rejected, kernel, chainHead, root, failure, null);
-    }
-
     /** Returns the number of rejected frames. The first one ends the transfer. */
     static long rejected(final SessionException failure) {
         return failure != null && failure.code() == FailureCode.FRAME_REJECTED ? 1 : 0;

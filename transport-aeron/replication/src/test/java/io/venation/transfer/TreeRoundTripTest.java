@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.venation.SmallProfile;
 import io.venation.file.FileTreeScan;
+import io.venation.file.SourceOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,10 @@ final class TreeRoundTripTest {
                 assertEquals(sent.files(), received.files());
                 assertEquals(sent.frames(), received.frames());
                 assertEquals(0, received.rejected());
-                assertEquals(FileTreeScan.of(source), new FileTreeScan(sent.bytes(), sent.files()), "seed=" + seed);
+                assertEquals(
+                    FileTreeScan.of(source, SourceOptions.STRICT),
+                    new FileTreeScan(sent.bytes(), sent.files()),
+                    "seed=" + seed);
                 assertEquals(true, Arrays.equals(sent.chainHead(), received.chainHead()), "seed=" + seed);
             }
         }

@@ -72,16 +72,6 @@ public final class FramePublication implements AutoCloseable {
      *
      * @param publication a stream that carries nothing else; terms of at least 512 KiB.
      * @param sealer      for the sending agent's thread.
-     */
-    public FramePublication(final ExclusivePublication publication, final FrameSealer sealer) {
-        this(publication, sealer, null);
-    }
-
-    /**
-     * Does the same, and also adds the counters to totals.
-     *
-     * @param publication as above.
-     * @param sealer      as above.
      * @param totals      of this thread, or null.
      */
     public FramePublication(

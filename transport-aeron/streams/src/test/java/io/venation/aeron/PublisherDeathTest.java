@@ -81,7 +81,8 @@ final class PublisherDeathTest {
             final FramePublication publication = new FramePublication(
                     mortal.addExclusivePublication(
                             ChannelProfile.publicationChannel("aeron:ipc", reading.context()), 1),
-                    new FrameSealer(Kernels.select(), Suite.DEFAULT, false));
+                    new FrameSealer(Kernels.select(), Suite.DEFAULT, false),
+                    null);
             Turns.until(() -> {
                 mortal.conductorAgentInvoker().invoke();
                 return publication.isConnected() && subscription.isConnected();

@@ -43,10 +43,6 @@ public final class FrameInput implements AutoCloseable {
         this.stream = stream;
     }
 
-    public FrameInput(final FrameStream stream, final boolean unused) {
-        this(stream);
-    }
-
     private void beginFrame() {
         prefix = 0;
         prefixBytes = 0;

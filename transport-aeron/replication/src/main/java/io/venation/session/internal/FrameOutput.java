@@ -36,10 +36,6 @@ public final class FrameOutput implements AutoCloseable {
     private long queueLimit = Long.MAX_VALUE;
     private boolean isFree;
 
-    public FrameOutput(final FrameStream stream, final boolean unused, final StreamTotals totals) {
-        this(stream, totals);
-    }
-
     public FrameOutput(final FrameStream stream, final StreamTotals totals) {
         this.stream = stream;
         this.totals = totals;

@@ -51,6 +51,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -470,7 +471,7 @@ final class DistributedCAMTest {
         try (DistributedCAM cam = after(() -> {
             try (DistributedCAM other = node.cam()) {
                 assertTrue(other.offer(root));
-                snapshots(other).replace("site", root, LATER);
+                snapshots(other).replace("site", root, OptionalInt.empty(), 0, LATER);
             }
         })) {
             assertFalse(cam.unpin(digest));
@@ -489,7 +490,7 @@ final class DistributedCAMTest {
             final Digest old =
                     snapshots(cam).create("site", root, Instant.EPOCH).digest();
             assertTrue(cam.offer(root));
-            final Digest latest = snapshots(cam).replace("site", root, LATER).digest();
+            final Digest latest = snapshots(cam).replace("site", root, OptionalInt.empty(), 0, LATER).digest();
             assertFalse(cam.roots().containsKey(old));
             assertTrue(HolderNodes.pin(cam, old));
             assertTrue(cam.roots().containsKey(old));
