@@ -129,8 +129,8 @@ public final class CommitTracker {
 
     /**
      * Returns the end of the frames that need no other site, because the operator has let this original continue {@linkplain
-     * Watermark#isAlone alone}. Afterwards they count only with a complete in-sync set, because another site can take over until the
-     * arbiter has recorded the epoch.
+     * Watermark#isAlone alone}. Afterwards the stored watermark covers them, but also those of an earlier writer with fewer sites. So it
+     * replaces no number of sites. And it needs a complete set, because another site can take over until the arbiter has recorded the epoch.
      */
     private long waived(final SiteState state) {
         if (!mayBeAlone || !isInOwnEpoch(state)) {
@@ -138,7 +138,8 @@ public final class CommitTracker {
         }
         final boolean counts = state.watermark == Watermark.ALL
                 ? Watermark.isAlone(state)
-                : state.members == null || state.members.isComplete();
+                : acknowledgement.equals(Acknowledgement.IN_SYNC)
+                        && (state.members == null || state.members.isComplete());
         return counts ? state.watermark : 0;
     }
 

@@ -147,6 +147,17 @@ final class CommitTrackerTest {
     }
 
     @Test
+    void shouldNotCountTheWatermarkOfAWeakerWriterForARepeatedBatch() throws IOException {
+        write(1);
+        writer.commit();
+        control.update(state -> state.watermark = 1);
+        open(Owner.TOPIC);
+        assertEquals(PENDING, tracker.outcome(0));
+        confirm(1);
+        assertEquals(ACKNOWLEDGED, tracker.outcome(0));
+    }
+
+    @Test
     void shouldAcknowledgeDuringASwitchover() throws IOException {
         write(1);
         apply(new Role.StopWriter("b"));

@@ -49,7 +49,7 @@ final class GapReporter {
                         + (skipCount == 0
                                 ? ""
                                 : ". It skips " + Amount.messages(skipCount)
-                                        + " that it counts as written before a kill. That is wrong if a Java writer of an earlier release has appended since"));
+                                        + " that it counts as written before a kill"));
     }
 
     /** Offers the waiting notes. Returns 0, or the negative result of an offer: no message may be offered before them. */
