@@ -278,7 +278,7 @@ final class LinkSimulationTest {
         final ClassDesc outcome = ClassDesc.of(tracker).nested("Outcome");
         new PlantedBug(
                         tracker,
-                        "outcome(JZ",
+                        "outcome(L",
                         code -> code.getstatic(outcome, "ACKNOWLEDGED", outcome).areturn())
                 .assertFound(4, "is acknowledged");
     }

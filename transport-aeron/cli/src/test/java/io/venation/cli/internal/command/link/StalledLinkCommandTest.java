@@ -99,7 +99,7 @@ final class StalledLinkCommandTest {
 
     @Test
     void shouldShowStallAndPathInTop() throws IOException {
-        final TopScreen.Status status = TopScreen.Status.of(json());
+        final TopScreen.Status status = TopScreen.Status.of(CommandRun.of("link", "status", folder.toString(), "--json").out());
         assertLinesMatch(
                 List.of(
                         ">> totals >>",
