@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -156,20 +157,22 @@ final class FailedDiskTest {
         final Path origin = folder.resolve("origin");
         final int port = FreePort.find();
         final List<String> log = new ArrayList<>();
-        final AtomicInteger connectionCount = new AtomicInteger();
+        final AtomicInteger laneEndCount = new AtomicInteger();
+        final Consumer<String> sourceLog = line -> {
+            if (line.contains(" reported: ")) {
+                laneEndCount.incrementAndGet();
+            }
+        };
         try (FailingDisk disk = FailingDisk.create(folder)) {
             assumeTrue(disk != null, "skipped: this user cannot mount a loop device");
             final Path copy = disk.root().resolve("journal");
             final Halves.Copied options = new Halves.Copied(copy, "copy", false, false, Retention.ALL, log::add);
-            final SessionChannel.Resolver address = () -> {
-                connectionCount.incrementAndGet();
-                return SessionEndpoint.to("127.0.0.1", port, 0);
-            };
+            final SessionChannel.Resolver address = () -> SessionEndpoint.to("127.0.0.1", port, 0);
             try (EmbeddedDriver driver = EmbeddedDriver.launch();
                     LinkAgent source = Halves.source(
                             context(driver),
                             SessionEndpoint.at("127.0.0.1", port),
-                            new Halves.Served(origin, Retention.ALL, 0, _ -> null, _ -> {}))) {
+                            new Halves.Served(origin, Retention.ALL, 0, _ -> null, sourceLog))) {
                 final PeerStatus status = Halves.control(source).peer("copy");
                 final long frameCount;
                 try (LinkAgent sink = Halves.sink(context(driver), address, options)) {
@@ -181,11 +184,11 @@ final class FailedDiskTest {
                     Turns.until(() -> log.getLast().endsWith("; connecting again"), source, sink);
                     assertTrue(log.getLast().startsWith(copy + ": "), log::toString);
                     disk.notice();
-                    // The source takes the position in the next request for durable. Wait until that connection has
-                    // ended too.
-                    final int firstCount = connectionCount.get();
+                    // The source takes the position in the next request for durable. Wait until that lane has ended too.
+                    // The source can still learn the end of the former one.
+                    final int firstCount = laneEndCount.get();
                     Turns.until(
-                            () -> connectionCount.get() > firstCount + 1 || status.durable() > durableCount,
+                            () -> laneEndCount.get() > firstCount + 1 || status.durable() > durableCount,
                             source,
                             sink);
                     assertEquals(durableCount, status.durable());
