@@ -17,7 +17,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * Measures the one-way delay of a shared publication over IPC, at a fixed rate and from the planned time of each message. Each build has its
- * own JVM, in which both threads spin. So {@link #main} must also run on the jars of release 0.1.1.
+ * own JVM, in which both threads spin. So {@link #main} must also run on the jars of another build.
  */
 final class IpcDelay {
     private static final int PER_SECOND = 100_000;

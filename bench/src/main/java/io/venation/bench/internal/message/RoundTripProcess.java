@@ -25,7 +25,7 @@ import org.agrona.DirectBuffer;
 
 /**
  * Measures round trips for {@link RoundTrip}. A request is a duration, and the answer has the 50th and 99th percentile, all in ns.
- * The variant with frames must also run on the jars of release 0.1.0.
+ * The variant with frames must also run on the jars of another build.
  */
 final class RoundTripProcess {
     static final String MESSAGE = "message";
