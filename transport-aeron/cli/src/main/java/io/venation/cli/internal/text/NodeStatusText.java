@@ -15,7 +15,6 @@ import io.venation.security.NodeId;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 
 /** Formats the status of a node as JSON, for the page, for {@code node status} and for scripts. */
 public final class NodeStatusText {
@@ -124,10 +123,5 @@ public final class NodeStatusText {
     /** Returns the start of an id, for people. */
     public static String shorten(final NodeId id) {
         return id.toString().substring(0, SHORT_LENGTH) + "…";
-    }
-
-    /** Returns the nodes in a parsed status. */
-    public static List<?> nodes(final Map<String, Object> status) {
-        return (List<?>) status.get("nodes");
     }
 }
