@@ -5,7 +5,6 @@ import io.venation.hashing.Kernels;
 import io.venation.journal.StreamContent;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.link.Compression;
-import io.venation.link.LinkMessageWriter;
 import io.venation.link.internal.ZstdCodec;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.write.WriterOptions.Owner;
@@ -103,7 +102,7 @@ public final class MessageWriter extends JournalWriter {
         writer.start(WriterListener.NONE);
         final long aheadMs = writer.recovered.timeMs() - SystemEpochClock.INSTANCE.time();
         if (aheadMs > CLOCK_TOLERANCE_MS) {
-            LoggerFactory.getLogger(LinkMessageWriter.class).warn("{}: {}", directory, clockWarning(aheadMs));
+            LoggerFactory.getLogger(MessageWriter.class).warn("{}: {}", directory, clockWarning(aheadMs));
         }
         return writer;
     }
