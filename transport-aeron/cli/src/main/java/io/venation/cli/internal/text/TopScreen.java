@@ -45,9 +45,6 @@ public final class TopScreen {
      */
     public record Status(
             String title, Map<Metric, Map<String, Double>> values, List<Metric> peerMetrics, List<String> notes) {
-        public static Status of(final Map<String, Object> json) throws IOException {
-            return of(Json.of(json));
-        }
 
         public static Status of(final String json) throws IOException {
             final Page page = Json.parse(Page.class, json);
