@@ -40,13 +40,7 @@ final class BenchCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "replicate --rounds 0",
-                "replicate --files 0",
-                "messages --sizes 15",
-                "lan --mb 0"
-            })
+    @ValueSource(strings = {"replicate --rounds 0", "replicate --files 0", "messages --sizes 15", "lan --mb 0"})
     void shouldRefuseCountsOutOfRange(final String arguments) {
         final CommandLine command = new CommandLine(new BenchCommand()).setErr(new PrintWriter(Writer.nullWriter()));
         assertEquals(2, command.execute(arguments.split(" ")));

@@ -25,9 +25,7 @@ final class BenchStreamsTest {
     private Path directory;
 
     @ParameterizedTest
-    @CsvSource({
-        "latency --seconds 1 --rate 1000 --rounds 1, 4"
-    })
+    @CsvSource({"latency --seconds 1 --rate 1000 --rounds 1, 4"})
     @Tag("long")
     void shouldPrintRowsOfLongerRuns(final String benchmark, final int rowCount)
             throws IOException, InterruptedException {

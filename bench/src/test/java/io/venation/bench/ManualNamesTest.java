@@ -51,9 +51,22 @@ final class ManualNamesTest {
 
     /** The manual can name the types of these packages. */
     private static final List<String> LIBRARIES = List.of(
-            "java.lang", "java.io", "java.nio", "java.nio.channels", "java.nio.charset", "java.nio.file", "java.time", "java.util",
-            "java.util.concurrent", "java.util.function", "org.agrona", "org.agrona.concurrent", "io.aeron",
-            "io.aeron.driver", "io.aeron.logbuffer", "io.prometheus.metrics.model.registry");
+            "java.lang",
+            "java.io",
+            "java.nio",
+            "java.nio.channels",
+            "java.nio.charset",
+            "java.nio.file",
+            "java.time",
+            "java.util",
+            "java.util.concurrent",
+            "java.util.function",
+            "org.agrona",
+            "org.agrona.concurrent",
+            "io.aeron",
+            "io.aeron.driver",
+            "io.aeron.logbuffer",
+            "io.prometheus.metrics.model.registry");
 
     /** Words that look like names of the product, but belong to another program or to an example. */
     private static final Set<String> FOREIGN = Set.of(String.join(
@@ -98,9 +111,7 @@ final class ManualNamesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock = """
+    @CsvSource(delimiter = '|', textBlock = """
             `venation lnk status`                             | command lnk
             `link premote`                                    | command premote
             ```console\\n$ ./venation store sweap\\n```       | command sweap

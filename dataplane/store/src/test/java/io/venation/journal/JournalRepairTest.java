@@ -372,7 +372,9 @@ final class JournalRepairTest {
         damaged = create("rewound", fork);
         final byte[] older = Files.readAllBytes(segment(2));
         try (FrameJournal journal = frames.open(damaged, true)) {
-            journal.rewind(fork, journal.control().state().lineage.with(journal.nextEpoch(UUID.randomUUID(), Epoch.Cause.GAP)));
+            journal.rewind(
+                    fork,
+                    journal.control().state().lineage.with(journal.nextEpoch(UUID.randomUUID(), Epoch.Cause.GAP)));
             while (journal.next() < FRAME_COUNT) {
                 frames.append(journal, 1);
             }

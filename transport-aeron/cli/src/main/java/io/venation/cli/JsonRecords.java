@@ -81,7 +81,11 @@ final class JsonRecords extends JacksonJrExtension {
         final Json.Name name = component.getAnnotation(Json.Name.class);
         return name != null
                 ? name.value()
-                : component.getName().replaceAll("[A-Z]", "_$0").replaceFirst("^is_", "").toLowerCase(Locale.ROOT);
+                : component
+                        .getName()
+                        .replaceAll("[A-Z]", "_$0")
+                        .replaceFirst("^is_", "")
+                        .toLowerCase(Locale.ROOT);
     }
 
     private static final class NodeIdReader extends ValueReader {

@@ -347,7 +347,11 @@ public final class TryCommand implements VenationCommand {
         final DiskFaults disks = trial.diskFaults();
         if (json) {
             record Disks(int diskFaults, int halts) {}
-            record Faults(int faults, @Json.Inline Disks disks, @Json.Inline Map<String, Integer> work, String failure) {}
+            record Faults(
+                    int faults,
+                    @Json.Inline Disks disks,
+                    @Json.Inline Map<String, Integer> work,
+                    String failure) {}
             final Disks faulty = disks == null ? null : new Disks(disks.count(), disks.haltCount());
             console.line(Json.merged(
                     new Outcome(failure == null, usedSeed),

@@ -217,8 +217,7 @@ final class FormatExamples {
 
         final DirectoryWriter directory = new DirectoryWriter(store);
         for (int i = 1_000; i < 2_000; i++) {
-            directory.add(
-                    new DirectoryEntry.File(ByteName.of("f" + i), 0644, Recording.TIME, HELLO.length, hello));
+            directory.add(new DirectoryEntry.File(ByteName.of("f" + i), 0644, Recording.TIME, HELLO.length, hello));
         }
         add(
                 "roots",

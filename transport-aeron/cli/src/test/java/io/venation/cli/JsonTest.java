@@ -15,14 +15,17 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class JsonTest {
-    record Inner(long timeMs, boolean isShared, @Json.Name("byte") Integer byteInPage, String issue) {}
+    record Inner(
+            long timeMs,
+            boolean isShared,
+            @Json.Name("byte") Integer byteInPage,
+            String issue) {}
 
     record Outer(String r96Digest, List<Inner> items, Map<String, Inner> byName, double gbPerS) {}
 
     @Test
     void shouldNameFieldsInSnakeCaseAndKeepTheirOrder() {
-        assertEquals(
-                "{\"time_ms\":7,\"shared\":true,\"byte\":3,\"issue\":\"x\"}", Json.of(new Inner(7, true, 3, "x")));
+        assertEquals("{\"time_ms\":7,\"shared\":true,\"byte\":3,\"issue\":\"x\"}", Json.of(new Inner(7, true, 3, "x")));
     }
 
     @Test

@@ -47,7 +47,8 @@ final class KeysInStoredStreamsTest {
         try (Site original = start("b", "a");
                 Site copy = start("a", "b")) {
             final Log log = original.log("orders");
-            assertEquals(STORED_COUNT, log.append(wrap("key"), wrap("oil"), header).get());
+            assertEquals(
+                    STORED_COUNT, log.append(wrap("key"), wrap("oil"), header).get());
 
             final List<MessageAttributes> found = new ArrayList<>();
             final Cursor cursor = copy.log("orders").read(Position.START);

@@ -75,10 +75,14 @@ final class SessionExamples implements AutoCloseable {
             final Messages object = transfer(file, new ReceiveOptions.Store(store, Suite.DEFAULT));
             final List<byte[]> offer = List.of(object.requests.get(1), object.replies.get(1), object.requests.get(2));
             return Map.of(
-                    "handshake", handshake(),
-                    "requests", files.requests,
-                    "replies", files.replies,
-                    "object-transfer", offer);
+                    "handshake",
+                    handshake(),
+                    "requests",
+                    files.requests,
+                    "replies",
+                    files.replies,
+                    "object-transfer",
+                    offer);
         }
     }
 

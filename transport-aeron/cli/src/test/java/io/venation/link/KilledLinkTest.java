@@ -191,7 +191,10 @@ final class KilledLinkTest {
             final long copiedCount = MixedMessages.verifyNew(follower);
             assertTrue(copiedCount >= acknowledgedCount, logs());
             final long count = writtenCount + MixedMessages.CYCLE;
-            assertEquals(0, CommandRun.of("link", "promote", copy().toString(), "--force").exitCode());
+            assertEquals(
+                    0,
+                    CommandRun.of("link", "promote", copy().toString(), "--force")
+                            .exitCode());
             final CommandRun replay = CommandRun.withInput(
                     MixedMessages.framed(acknowledgedCount - 1, count),
                     "link",

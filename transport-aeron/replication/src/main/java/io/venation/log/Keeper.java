@@ -297,9 +297,7 @@ final class Keeper implements AutoCloseable {
         final long deadlineNs = System.nanoTime() + settings.closeTimeoutNs();
         if (appender != null) {
             appender.stop();
-            for (appender.settle();
-                    appender.hasHope() && deadlineNs - System.nanoTime() > 0;
-                    appender.settle()) {
+            for (appender.settle(); appender.hasHope() && deadlineNs - System.nanoTime() > 0; appender.settle()) {
                 LockSupport.parkNanos(Math.min(ABSENT_NS, deadlineNs - System.nanoTime()));
             }
         }

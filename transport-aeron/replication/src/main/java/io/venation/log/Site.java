@@ -404,7 +404,8 @@ public final class Site implements AutoCloseable {
                         "create and failover need an address, so that the peers can follow this site. Call listen(\"HOST:PORT\")");
             }
             for (final Path stream : streams) {
-                if ((isTogether || plan.failover != null) && !normal(home).equals(normal(stream).getParent())) {
+                if ((isTogether || plan.failover != null)
+                        && !normal(home).equals(normal(stream).getParent())) {
                     throw new IllegalArgumentException(
                             "stream=" + stream + ": must be in " + home + ", because the streams move together");
                 }
@@ -420,7 +421,8 @@ public final class Site implements AutoCloseable {
             started.mtu = started.context.mtuLength();
             if (hasKeys) {
                 CipherWarmUp.start();
-                started.keys = Objects.requireNonNullElseGet(plan.keys, () -> new KeyDirectory(KeyDirectory.defaultPath()));
+                started.keys =
+                        Objects.requireNonNullElseGet(plan.keys, () -> new KeyDirectory(KeyDirectory.defaultPath()));
                 started.keys.key(); // a connection would only log this failure
             }
             if (address != null) {
@@ -428,13 +430,17 @@ public final class Site implements AutoCloseable {
                 started.endpoint = SessionEndpoint.at(local.host(), local.port());
             }
             for (final String peer : peers) {
-                started.addPeer(peer, hasKeys ? NodeAddress.ofPeer(peer, started.keys) : NodeAddress.parse(requireAllowed(peer), ""), 0);
+                started.addPeer(
+                        peer,
+                        hasKeys ? NodeAddress.ofPeer(peer, started.keys) : NodeAddress.parse(requireAllowed(peer), ""),
+                        0);
             }
         }
 
         private String requireAllowed(final String text) {
             if (!hasKeys && !ChannelKeys.isLoopback(NodeAddress.parse(text, "").host())) {
-                throw new IllegalArgumentException(text + ": is not loopback, so the site needs keys. Remove withoutKeys");
+                throw new IllegalArgumentException(
+                        text + ": is not loopback, so the site needs keys. Remove withoutKeys");
             }
             return text;
         }

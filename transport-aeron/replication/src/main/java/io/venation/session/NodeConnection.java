@@ -92,8 +92,9 @@ final class NodeConnection extends PeerConnection {
         final TcpFallback here = TcpFallback.of(features());
         final TcpFallback there = peerFallback();
         if (here == TcpFallback.ALWAYS && (there == null || there == TcpFallback.NEVER)) {
-            throw new SessionException(server + (there == null ? " is a node or has an external media driver" : " has --tcp never")
-                    + ", so it takes no data over TCP. Remove --tcp always here");
+            throw new SessionException(
+                    server + (there == null ? " is a node or has an external media driver" : " has --tcp never")
+                            + ", so it takes no data over TCP. Remove --tcp always here");
         }
         if (here == TcpFallback.NEVER && there == TcpFallback.ALWAYS) {
             throw new SessionException(server + " has --tcp always. Remove --tcp never here");

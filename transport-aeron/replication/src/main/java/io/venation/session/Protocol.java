@@ -38,6 +38,7 @@ public record Protocol(int schemaId, int version, Frames frames, String client, 
         return new SessionException(
                 FailureCode.NO_COMMON_VERSION,
                 "the " + client + " has version " + clientVersion + " of the protocol, the " + server + " version "
-                        + serverVersion + ". Stop Venation at all sites, upgrade it to one release, and start it again");
+                        + serverVersion
+                        + ". Stop Venation at all sites, upgrade it to one release, and start it again");
     }
 }

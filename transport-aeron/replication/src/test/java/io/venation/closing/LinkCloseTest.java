@@ -238,8 +238,8 @@ final class LinkCloseTest extends CloseContract {
         plan.endpoint = SessionEndpoint.ipc();
         plan.mtu = MTU;
         plan.directories = () -> directories;
-        final LinkAgent site =
-                scene.subject(new LinkAgent(SessionContext.of(driver.aeron(), Kernels.select()), plan, driver::lineStatus));
+        final LinkAgent site = scene.subject(
+                new LinkAgent(SessionContext.of(driver.aeron(), Kernels.select()), plan, driver::lineStatus));
         scene.thread(site::doWork);
     }
 
@@ -254,9 +254,15 @@ final class LinkCloseTest extends CloseContract {
         final KeyDirectory b = new KeyDirectory(scene.folder.resolve("b"));
         a.trust("b", b.key().id(), "", "read:orders");
         b.trust("a", a.key().id(), address);
-        scene.owner(Site.builder(messages(scene).getParent()).plane(plane(scene)).keys(a).listen(address).start());
+        scene.owner(Site.builder(messages(scene).getParent())
+                .plane(plane(scene))
+                .keys(a)
+                .listen(address)
+                .start());
         final Path home = scene.folder.resolve("copy");
-        final Site sink = scene.subject(Site.builder(home).plane(plane(scene)).keys(b).peer("a").stream(home.resolve("orders")).start());
+        final Site sink =
+                scene.subject(Site.builder(home).plane(plane(scene)).keys(b).peer("a").stream(home.resolve("orders"))
+                        .start());
         sink.awaitCaughtUp(TIMEOUT);
         scene.thread(sink::requireOpen);
     }

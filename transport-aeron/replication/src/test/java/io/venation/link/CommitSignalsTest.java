@@ -165,8 +165,11 @@ final class CommitSignalsTest {
         final LatticePlane a = own(LatticePlane.launch());
         final LatticePlane b = own(LatticePlane.launch());
         loads.addAll(List.of(LineLoad.of(a.aeron()), LineLoad.of(b.aeron())));
-        own(Site.builder(folder.resolve("home-a")).plane(a).keys(keysA).listen("127.0.0.1:" + port).stream(original).create(true).start());
-        own(Site.builder(folder.resolve("home-b")).plane(b).keys(keysB).peer("a").stream(copy).start());
+        own(Site.builder(folder.resolve("home-a")).plane(a).keys(keysA).listen("127.0.0.1:" + port).stream(original)
+                .create(true)
+                .start());
+        own(Site.builder(folder.resolve("home-b")).plane(b).keys(keysB).peer("a").stream(copy)
+                .start());
     }
 
     /** The commits pass the end of a term, the start of the sink's counters, and several signatures. */

@@ -184,13 +184,12 @@ final class FailedDiskTest {
                     Turns.until(() -> log.getLast().endsWith("; connecting again"), source, sink);
                     assertTrue(log.getLast().startsWith(copy + ": "), log::toString);
                     disk.notice();
-                    // The source takes the position in the next request for durable. Wait until that lane has ended too.
+                    // The source takes the position in the next request for durable. Wait until that lane has ended
+                    // too.
                     // The source can still learn the end of the former one.
                     final int firstCount = laneEndCount.get();
                     Turns.until(
-                            () -> laneEndCount.get() > firstCount + 1 || status.durable() > durableCount,
-                            source,
-                            sink);
+                            () -> laneEndCount.get() > firstCount + 1 || status.durable() > durableCount, source, sink);
                     assertEquals(durableCount, status.durable());
                 }
 

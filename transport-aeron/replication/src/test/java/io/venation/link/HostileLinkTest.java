@@ -263,7 +263,8 @@ final class HostileLinkTest {
             Turns.until(
                     () -> {
                         if (sink.sink().journal() != null) {
-                            final long counted = Halves.control(source).peer("honest").durable();
+                            final long counted =
+                                    Halves.control(source).peer("honest").durable();
                             final long durable = sink.sink().journal().control().durable();
                             assertTrue(counted <= durable, () -> counted + " frames counted, " + durable + " on disk");
                         }

@@ -107,8 +107,7 @@ final class LinkAllocationTest {
                 LinkAgent sink = Halves.sink(
                         new SessionContext(driver.aeron(), kernels, clock, new SecureRandom(), null, false),
                         () -> SessionEndpoint.to("127.0.0.1", port, 0),
-                        new Halves.Copied(
-                                folder.resolve("copy"), "copy", false, true, Retention.ALL, event -> {}))) {
+                        new Halves.Copied(folder.resolve("copy"), "copy", false, true, Retention.ALL, event -> {}))) {
             for (int round = 0; round < ROUND_LIMIT && allocated != 0; round++) {
                 long before = threads.getCurrentThreadAllocatedBytes();
                 for (int i = 0; i < FRAMES_PER_ROUND; i++) {

@@ -83,7 +83,8 @@ final class LinkSiteTest {
             throws Exception {
         // begin site
         final boolean isNew = Files.notExists(directory);
-        final Site.Builder builder = Site.builder(directory.getParent()).keys(keys).listen(address);
+        final Site.Builder builder =
+                Site.builder(directory.getParent()).keys(keys).listen(address);
         try (Site site = builder.peer("site-b").stream(directory).create(true).start()) { // B omits create
             if (isNew) { // only the first start needs the peer
                 site.awaitCaughtUp(Duration.ofMinutes(1));
@@ -94,8 +95,13 @@ final class LinkSiteTest {
     }
 
     private static Site.Builder site(
-            final LatticePlane plane, final KeyDirectory keys, final String address, final Path directory, final String... peers) {
-        final Site.Builder builder = Site.builder(directory.getParent()).plane(plane).keys(keys).listen(address).stream(directory);
+            final LatticePlane plane,
+            final KeyDirectory keys,
+            final String address,
+            final Path directory,
+            final String... peers) {
+        final Site.Builder builder =
+                Site.builder(directory.getParent()).plane(plane).keys(keys).listen(address).stream(directory);
         Stream.of(peers).forEach(builder::peer);
         return builder;
     }
@@ -260,7 +266,9 @@ final class LinkSiteTest {
     void shouldNotWaitForItsOwnAddress(final String host) throws Exception {
         keysA.trust("site-b", keysB.key().id(), addressA, "read:orders"); // no handshake with this peer can succeed
         try (LatticePlane plane = LatticePlane.launch();
-                Site _ = site(plane, keysA, addressA.replace("127.0.0.1", host), ordersA, "site-b").create(true).start()) {
+                Site _ = site(plane, keysA, addressA.replace("127.0.0.1", host), ordersA, "site-b")
+                        .create(true)
+                        .start()) {
             assertTrue(JournalDirectory.hasJournal(ordersA));
         }
     }
@@ -294,7 +302,9 @@ final class LinkSiteTest {
     @Test
     void shouldLetNoWriterCreateASecondOriginal() throws Exception {
         try (LatticePlane plane = LatticePlane.launch();
-                Site _ = site(plane, keysA, addressA, ordersA, "site-b").create(true).start()) {
+                Site _ = site(plane, keysA, addressA, ordersA, "site-b")
+                        .create(true)
+                        .start()) {
             assertTrue(assertThrows(StoreException.class, () -> replicatedWriter(ordersA))
                     .getMessage()
                     .contains("has no stream yet"));
@@ -431,8 +441,11 @@ final class LinkSiteTest {
     private void runUntil(final Callable<Boolean> condition, final Callable<?> then) throws Exception {
         try (LatticePlane a = LatticePlane.launch();
                 LatticePlane b = LatticePlane.launch();
-                Site _ = site(b, keysB, addressB, ordersB, "site-a").rewind(rewindsB).start();
-                Site _ = site(a, keysA, addressA, ordersA, "site-b").create(true).start()) {
+                Site _ = site(b, keysB, addressB, ordersB, "site-a")
+                        .rewind(rewindsB)
+                        .start();
+                Site _ =
+                        site(a, keysA, addressA, ordersA, "site-b").create(true).start()) {
             await(condition);
             then.call();
         }
@@ -464,8 +477,10 @@ final class LinkSiteTest {
     void shouldAddAStreamWithoutARestart() throws Exception {
         final List<Path> atA = new CopyOnWriteArrayList<>();
         final List<Path> atB = new CopyOnWriteArrayList<>();
-        final Site.Builder a = Site.builder(ordersA.getParent()).keys(keysA).listen(addressA).peer("site-b");
-        final Site.Builder b = Site.builder(ordersB.getParent()).keys(keysB).listen(addressB).peer("site-a");
+        final Site.Builder a =
+                Site.builder(ordersA.getParent()).keys(keysA).listen(addressA).peer("site-b");
+        final Site.Builder b =
+                Site.builder(ordersB.getParent()).keys(keysB).listen(addressB).peer("site-a");
         a.plan().directories = () -> atA;
         b.plan().directories = () -> atB;
         try (Site _ = b.start();

@@ -53,6 +53,7 @@ abstract class LinkSites {
 
     /** Of the sources and sinks that the test starts next. */
     boolean deduplicates;
+
     int port;
     private long aheadNs;
 
@@ -156,8 +157,7 @@ abstract class LinkSites {
         return new Halves.Copy(
                 stream,
                 false,
-                new Halves.Copied(
-                        folder.resolve(directory), "sink", false, deduplicates, Retention.ALL, sinkLog::add));
+                new Halves.Copied(folder.resolve(directory), "sink", false, deduplicates, Retention.ALL, sinkLog::add));
     }
 
     LinkAgent sink(final Halves.Copy... copies) throws IOException {

@@ -490,7 +490,8 @@ final class LinkTest {
                         Turns.until(
                                 () -> hasAll(source, "copy") && hasAll(second, "second"), source, sink, second, third);
                     }
-                    assertEquals(JournalControl.NOT_DAMAGED, Halves.control(second).damaged());
+                    assertEquals(
+                            JournalControl.NOT_DAMAGED, Halves.control(second).damaged());
                 }
             }
             assertEquals(first, JournalGap.list(copy).getFirst().end());
@@ -767,8 +768,7 @@ final class LinkTest {
     @Test
     void shouldUseTheSmallMtuOfASinkForAllStreams() throws Exception {
         write(1);
-        final Halves.Copied options =
-                new Halves.Copied(folder.resolve("copy"), "copy", false, false, kept, log::add);
+        final Halves.Copied options = new Halves.Copied(folder.resolve("copy"), "copy", false, false, kept, log::add);
         try (LinkAgent source = source(origin, 0);
                 LinkAgent sink = Halves.sink(context(), () -> SessionEndpoint.to("127.0.0.1", port, 1_216), options)) {
             Turns.until(() -> hasAll(source, "copy"), source, sink);

@@ -153,8 +153,10 @@ final class MessageJournal implements AutoCloseable {
     }
 
     void rewind(final long sequence) throws IOException {
-        final Lineage later =
-                journal.control().state().lineage.withTakeOver(UUID.randomUUID(), journal.next(), SegmentHeader.NO_HEAD);
+        final Lineage later = journal.control()
+                .state()
+                .lineage
+                .withTakeOver(UUID.randomUUID(), journal.next(), SegmentHeader.NO_HEAD);
         final long number = journal.rewind(sequence, later).messageNumber();
         end = new StreamEnd(sequence, number, number - 1, timeMs);
     }

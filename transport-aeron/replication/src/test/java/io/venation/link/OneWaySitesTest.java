@@ -68,7 +68,9 @@ final class OneWaySitesTest {
     }
 
     private Site source(final LatticePlane plane) throws IOException {
-        return Site.builder(ordersA.getParent()).plane(plane).keys(siteA).listen(addressA).stream(ordersA).create(true).start();
+        return Site.builder(ordersA.getParent()).plane(plane).keys(siteA).listen(addressA).stream(ordersA)
+                .create(true)
+                .start();
     }
 
     private Site.Builder sink(final LatticePlane plane) {
@@ -103,7 +105,8 @@ final class OneWaySitesTest {
             throws Exception {
         // begin source
         final Acknowledgement replicated = new Acknowledgement.Replicated(1);
-        final Site.Builder builder = Site.builder(directory.getParent()).keys(keys).listen(address);
+        final Site.Builder builder =
+                Site.builder(directory.getParent()).keys(keys).listen(address);
         try (Site _ = builder.stream(directory).create(true).start();
                 LinkMessageWriter writer = LinkMessageWriter.open(directory, replicated, Retention.ALL)) {
             application.run(writer);
@@ -115,7 +118,8 @@ final class OneWaySitesTest {
             final KeyDirectory keys, final Path directory, final Application<LinkMessageReader> application)
             throws Exception {
         // begin sink
-        final Site.Builder builder = Site.builder(directory.getParent()).keys(keys).peer("site-a");
+        final Site.Builder builder =
+                Site.builder(directory.getParent()).keys(keys).peer("site-a");
         try (Site site = builder.stream(directory).start()) {
             site.awaitCaughtUp(Duration.ofMinutes(1)); // the first connection creates the journal
             try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
@@ -190,8 +194,17 @@ final class OneWaySitesTest {
 
     @Test
     void shouldRunWithoutKeysOnLoopback() throws Exception {
-        try (Site a = Site.builder(ordersA.getParent()).withoutKeys("a").listen(addressA).peer(addressB).create(true).start();
-                Site b = Site.builder(ordersB.getParent()).withoutKeys("b").listen(addressB).peer(addressA).start()) {
+        try (Site a = Site.builder(ordersA.getParent())
+                        .withoutKeys("a")
+                        .listen(addressA)
+                        .peer(addressB)
+                        .create(true)
+                        .start();
+                Site b = Site.builder(ordersB.getParent())
+                        .withoutKeys("b")
+                        .listen(addressB)
+                        .peer(addressA)
+                        .start()) {
             b.log("orders");
             final Log log = a.log("orders");
             a.awaitCaughtUp(TIMEOUT);
@@ -203,7 +216,8 @@ final class OneWaySitesTest {
     @Test
     void shouldRefuseSettingsThatCannotWork() throws Exception {
         try (LatticePlane plane = launch()) {
-            final Supplier<Site.Builder> open = () -> Site.builder(ordersA.getParent()).plane(plane).withoutKeys("a");
+            final Supplier<Site.Builder> open =
+                    () -> Site.builder(ordersA.getParent()).plane(plane).withoutKeys("a");
             assertRefused("needs keys", open.get().listen("0.0.0.0:40914"));
             assertRefused("needs keys", open.get().peer("site-b.invalid:40914"));
             assertRefused("must be HOST:PORT", open.get().peer("site-b"));
@@ -214,7 +228,8 @@ final class OneWaySitesTest {
     }
 
     private static void assertRefused(final String reason, final Site.Builder builder) {
-        final String message = assertThrows(IllegalArgumentException.class, builder::start).getMessage();
+        final String message =
+                assertThrows(IllegalArgumentException.class, builder::start).getMessage();
         assertTrue(message.contains(reason), message);
     }
 
@@ -245,8 +260,7 @@ final class OneWaySitesTest {
         try (LatticePlane a = launch();
                 LatticePlane b = launch()) {
             try (EncryptedReceiver _ = EncryptedReceiver.listen(a, siteA, addressA)) {
-                assertTrue(failure(() -> source(a))
-                        .contains("cannot listen"));
+                assertTrue(failure(() -> source(a)).contains("cannot listen"));
             }
             try (Site _ = source(a);
                     Site sink = sink(b).start()) {

@@ -45,9 +45,9 @@ final class TreeRoundTripTest {
                 assertEquals(sent.frames(), received.frames());
                 assertEquals(0, received.rejected());
                 assertEquals(
-                    FileTreeScan.of(source, SourceOptions.STRICT),
-                    new FileTreeScan(sent.bytes(), sent.files()),
-                    "seed=" + seed);
+                        FileTreeScan.of(source, SourceOptions.STRICT),
+                        new FileTreeScan(sent.bytes(), sent.files()),
+                        "seed=" + seed);
                 assertEquals(true, Arrays.equals(sent.chainHead(), received.chainHead()), "seed=" + seed);
             }
         }

@@ -120,8 +120,10 @@ public final class Samples {
 
     MetricSnapshots snapshots() {
         final MetricSnapshots.Builder snapshots = MetricSnapshots.builder();
-        points.forEach((metric, all) -> snapshots.metricSnapshot(
-                builder(metric, all.values()).name(metric.family()).help(metric.help()).build()));
+        points.forEach((metric, all) -> snapshots.metricSnapshot(builder(metric, all.values())
+                .name(metric.family())
+                .help(metric.help())
+                .build()));
         return snapshots.build();
     }
 

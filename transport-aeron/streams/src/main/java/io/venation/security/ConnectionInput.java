@@ -99,10 +99,8 @@ final class ConnectionInput {
         if (decoder.sender() == decoder.receiver()) {
             throw invalid();
         }
-        return new Greeting(
-                decoder.clientId(),
-                new KeyNumbers((int) decoder.sender(), (int) decoder.receiver()),
-                (int) decoder.features());
+        return new Greeting(decoder.clientId(), new KeyNumbers((int) decoder.sender(), (int) decoder.receiver()), (int)
+                decoder.features());
     }
 
     /**

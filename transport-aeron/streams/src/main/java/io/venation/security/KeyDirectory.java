@@ -293,7 +293,9 @@ public final class KeyDirectory {
             final ByteBuffer text = ByteBuffer.wrap(Files.readAllBytes(path.resolve(TRUSTED)));
             Listed last = lastListed;
             if (last == null || !last.text.equals(text)) {
-                last = new Listed(text, TrustedNodes.parse(text.array(), path.resolve(TRUSTED).toString()));
+                last = new Listed(
+                        text,
+                        TrustedNodes.parse(text.array(), path.resolve(TRUSTED).toString()));
                 lastListed = last;
             }
             return last.nodes;

@@ -52,6 +52,7 @@ final class NodeCertificate {
     }
 
     private static X500Name name(final PublicKey key) {
-        return new X500Name(new RDN[] {new RDN(BCStyle.CN, new DERUTF8String(NodeId.of(key).toString()))});
+        return new X500Name(
+                new RDN[] {new RDN(BCStyle.CN, new DERUTF8String(NodeId.of(key).toString()))});
     }
 }

@@ -213,10 +213,12 @@ public final class BenchCommitCommand extends RoundsCommand {
                 record Row(String unit, @Json.Inline Figure.Range range, List<Double> values) {}
                 record Ratio(String baseline, double ratio) {}
                 final String what = key.load + "-" + name;
-                final Row row = new Row(name.equals(RATE) ? "commits/s" : "us", figure.range(), Spread.finite(figure.values()));
+                final Row row =
+                        new Row(name.equals(RATE) ? "commits/s" : "us", figure.range(), Spread.finite(figure.values()));
                 Ratio ratio = null;
                 if (other.containsKey(name)) {
-                    ratio = new Ratio(baseline.label, figure.over(other.get(name)).median());
+                    ratio = new Ratio(
+                            baseline.label, figure.over(other.get(name)).median());
                     ratios.append(String.format(Locale.ROOT, "%5.2f ", ratio.ratio));
                 }
                 output.row(what, key.variant.label, row, ratio);

@@ -24,8 +24,7 @@ public final class SealScaling {
     private SealScaling() {}
 
     /** Returns the GB/s of each round, by the number of threads. One thread is always measured, and comes first. */
-    public static Figures<Integer> measure(
-            final int rounds, final long warmUpNs, final long roundNs)
+    public static Figures<Integer> measure(final int rounds, final long warmUpNs, final long roundNs)
             throws IOException, InterruptedException, ExecutionException {
         final List<Integer> counts = powersOfTwo();
         final List<Sealing> sealings = new ArrayList<>();

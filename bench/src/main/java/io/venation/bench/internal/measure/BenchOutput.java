@@ -14,7 +14,8 @@ public final class BenchOutput {
     private final boolean isJson;
     private final List<Row> rows = new ArrayList<>();
 
-    private record Row(String what, String variant, @Json.Inline List<Object> parts) {}
+    private record Row(
+            String what, String variant, @Json.Inline List<Object> parts) {}
 
     public BenchOutput(final CommandSpec spec, final boolean isJson) {
         this.spec = spec;

@@ -141,8 +141,7 @@ public final class BenchPublishCommand implements VenationCommand {
                     "commit.svg",
                     LoadPlot.svg(rows.get(COMMIT).as(LoadPlot.Row.class)));
         } else if (table.name().equals(KERNELS)) {
-            plot = draw(
-                    "GB/s by mechanism and library", "kernels.svg", KernelPlot.svg(measure(KERNELS, results)));
+            plot = draw("GB/s by mechanism and library", "kernels.svg", KernelPlot.svg(measure(KERNELS, results)));
         }
         final String caption =
                 rows.keySet().stream().map(each -> "`bench " + each + "`").collect(Collectors.joining(", "));

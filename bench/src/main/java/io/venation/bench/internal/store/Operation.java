@@ -40,7 +40,8 @@ record Operation(String what, String variant, int count, long bytesEach) {
         final Figure ns = figures.get(this);
         final Object speed = bytesEach > 0 ? ns.rate((double) bytesEach).named("gb_per_s") : null;
         final Each each = new Each(ns.median(), allocated(figures));
-        return new Fields(count, ns.values().length, Arrays.asList(speed, ns.rate(1e9).named("per_s"), each));
+        return new Fields(
+                count, ns.values().length, Arrays.asList(speed, ns.rate(1e9).named("per_s"), each));
     }
 
     double allocated(final Figures<Operation> figures) {

@@ -204,6 +204,7 @@ final class RsyncComparison {
     private static CommandReport venation(final Object... words) throws IOException, InterruptedException {
         final String[] arguments = Stream.concat(Stream.of(words).map(Object::toString), Stream.of("--json"))
                 .toArray(String[]::new);
-        return CommandReport.parse(Machine.run(Build.current().venation(arguments).toArray(String[]::new)));
+        return CommandReport.parse(
+                Machine.run(Build.current().venation(arguments).toArray(String[]::new)));
     }
 }

@@ -165,7 +165,12 @@ public final class BenchCompareCommand implements VenationCommand {
 
     private static Record fields(final Difference difference) {
         record Fields(
-                String name, Spread.Finite a, Spread.Finite b, Double change, Double valueChange, Boolean exceedsNoise) {}
+                String name,
+                Spread.Finite a,
+                Spread.Finite b,
+                Double change,
+                Double valueChange,
+                Boolean exceedsNoise) {}
         return new Fields(
                 difference.name(),
                 difference.before().json(),

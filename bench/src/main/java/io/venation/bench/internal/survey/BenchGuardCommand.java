@@ -200,7 +200,8 @@ public final class BenchGuardCommand implements VenationCommand {
         final double[] values = verdict.values();
         record Row(String ratio, double baseline, double atLeast, List<Double> measured, boolean isOk) {}
         final List<Double> measured = Arrays.stream(values).boxed().toList();
-        output.row("guard", null, new Row(verdict.name(), verdict.baseline(), verdict.limit(), measured, verdict.isOk()));
+        output.row(
+                "guard", null, new Row(verdict.name(), verdict.baseline(), verdict.limit(), measured, verdict.isOk()));
         output.line(
                 "%-34s %9.2f %9.2f %8.2f%8.2f%8.2f %s",
                 verdict.name(),

@@ -193,7 +193,11 @@ record Results(
             histograms.put(name, Base64.getEncoder().encodeToString(Arrays.copyOf(bytes.array(), length)));
         });
         return new Stored(
-                machine, foreignLoad, doubts(), series.stream().map(StoredSeries::of).toList(), histograms);
+                machine,
+                foreignLoad,
+                doubts(),
+                series.stream().map(StoredSeries::of).toList(),
+                histograms);
     }
 
     /** Reads {@link #FILE}, or the directory that contains it. */

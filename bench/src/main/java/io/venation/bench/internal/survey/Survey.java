@@ -210,10 +210,7 @@ final class Survey {
 
     private void scaling() throws IOException, InterruptedException, ExecutionException {
         final String one = "1 thread";
-        SealScaling.measure(
-                        Math.ceilDiv(rounds, SCALING_FACTOR),
-                        warmUpNs,
-                        SCALING_FACTOR * durationNs)
+        SealScaling.measure(Math.ceilDiv(rounds, SCALING_FACTOR), warmUpNs, SCALING_FACTOR * durationNs)
                 .forEach((count, gbPerS) ->
                         add(Topic.SCALING, count == 1 ? one : count + " threads", gbPerS, count == 1 ? null : one));
     }

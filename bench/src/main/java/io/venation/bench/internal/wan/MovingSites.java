@@ -103,7 +103,8 @@ final class MovingSites {
             processes.get(other(copy)).process().destroyForcibly().waitFor();
             await(copy, SiteState::invitesWriters);
         } else {
-            try (Promotion promotion = new Promotion(journal(copy), false, Kernels.select(), SystemEpochClock.INSTANCE)) {
+            try (Promotion promotion =
+                    new Promotion(journal(copy), false, Kernels.select(), SystemEpochClock.INSTANCE)) {
                 promotion.await(TIMEOUT);
             }
         }

@@ -23,7 +23,7 @@ final class CoreNeedsTest {
                         Map.of("sender: java", 1.25, "sender: media driver", 2.5, "receiver: media driver", 5.0)),
                 fields.speeds().get("at_10_gbit_per_s"));
         assertEquals(
-                Map.of("sender", 9.375, "receiver", 12.5), 
+                Map.of("sender", 9.375, "receiver", 12.5),
                 fields.speeds().get("at_25_gbit_per_s").ends());
         assertEquals("receiver: media driver", fields.busiestThread());
         assertEquals(2.0, fields.busiestThreadGbitPerS());

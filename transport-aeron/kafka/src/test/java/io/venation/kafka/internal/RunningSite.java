@@ -48,7 +48,8 @@ abstract class RunningSite implements StreamDirectories {
     void start() throws IOException {
         parent = Files.createDirectory(folder.resolve("streams"));
         plane = LatticePlane.launch();
-        final Site.Builder builder = Site.builder(parent).plane(plane).withoutKeys("site").create(true);
+        final Site.Builder builder =
+                Site.builder(parent).plane(plane).withoutKeys("site").create(true);
         builder.plan().directories = this;
         site = builder.start();
         broker = new Broker(parent);

@@ -107,7 +107,8 @@ public final class StateKeeper {
             state = SiteState.read(Fields.decoder(Fields.encode(known::write)), known.commit);
         }
         if (state == null || state.commit < stamp) {
-            return derive(stamp, historyFile == null ? history(stamp, state) : JournalHistory.ofFile(directory, historyFile));
+            return derive(
+                    stamp, historyFile == null ? history(stamp, state) : JournalHistory.ofFile(directory, historyFile));
         }
         state.isSettled &= state.commit == stamp;
         convert(state, JournalHistory.ofIntactFile(historyFile), state.commit == stamp && role == ControlMap.ALL_BITS);

@@ -273,8 +273,10 @@ public final class PageServer implements AutoCloseable {
     }
 
     private String status() {
-        record Details(@Json.Inline Object first, @Json.Inline Object later) {}
-        return StatusJson.of(content.command(), metrics.read(), new Details(content.details().get(), laterDetails.get()));
+        record Details(
+                @Json.Inline Object first, @Json.Inline Object later) {}
+        return StatusJson.of(
+                content.command(), metrics.read(), new Details(content.details().get(), laterDetails.get()));
     }
 
     private static void sendContent(final HttpExchange exchange, final String type, final byte[] bytes)

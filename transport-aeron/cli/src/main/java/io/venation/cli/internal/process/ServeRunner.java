@@ -64,7 +64,8 @@ public final class ServeRunner {
     private static void fail(final Throwable failure) {
         final Throwable cause = failure instanceof AgentTerminationException ? failure.getCause() : failure;
         switch (cause) {
-            case null -> throw new CommandFailure("the media driver of this process has stopped: start the command again");
+            case null ->
+                throw new CommandFailure("the media driver of this process has stopped: start the command again");
             case final Error e -> throw e;
             default -> throw new CommandFailure(cause.getMessage(), cause);
         }

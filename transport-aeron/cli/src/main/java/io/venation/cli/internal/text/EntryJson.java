@@ -24,7 +24,14 @@ public record EntryJson(
             case final DirectoryEntry.Tree tree ->
                 new EntryJson(name, "tree", null, tree.length(), tree.root(), null, time);
             case final DirectoryEntry.Link link ->
-                new EntryJson(name, "link", null, null, null, RawText.decode(link.text().bytes()), time);
+                new EntryJson(
+                        name,
+                        "link",
+                        null,
+                        null,
+                        null,
+                        RawText.decode(link.text().bytes()),
+                        time);
         };
     }
 

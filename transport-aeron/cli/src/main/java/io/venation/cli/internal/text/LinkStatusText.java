@@ -68,7 +68,11 @@ public final class LinkStatusText {
                 final StreamStatus status = StreamStatus.of(directory, control, System.currentTimeMillis());
                 return new Details(
                         directory,
-                        List.of(frames(directory, control), health(status), copies(status), content(directory, control)));
+                        List.of(
+                                frames(directory, control),
+                                health(status),
+                                copies(status),
+                                content(directory, control)));
             }
         } catch (final IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
@@ -92,7 +96,11 @@ public final class LinkStatusText {
         record Role(StreamStatus.Role role, boolean isWritable, long epoch, UUID epochId) {}
         record Gap(long epoch, long first) {}
         record Health(
-                @Json.Inline Role role, long damagedSegments, long missingFrames, Long scrubbedMs, List<Gap> recordedGaps) {}
+                @Json.Inline Role role,
+                long damagedSegments,
+                long missingFrames,
+                Long scrubbedMs,
+                List<Gap> recordedGaps) {}
         return new Health(
                 new Role(status.role(), status.isWritable(), status.epoch(), status.epochId()),
                 status.damagedSegments(),
@@ -116,7 +124,11 @@ public final class LinkStatusText {
         record Note(long next, long timeMs, boolean isCertain, String text) {}
         record Messages(long firstMessage, long nextMessage, String compression) {}
         record Content(
-                int gapNoteCount, List<Note> gapNotes, String content, @Json.Inline Messages messages, List<Consumer> consumers) {}
+                int gapNoteCount,
+                List<Note> gapNotes,
+                String content,
+                @Json.Inline Messages messages,
+                List<Consumer> consumers) {}
         final List<GapNote> notes = GapNote.list(directory, control);
         final boolean hasMessages = control.content() == StreamContent.MESSAGES;
         try (LinkMessageReader reader = hasMessages ? LinkMessageReader.open(directory) : null) {
@@ -126,7 +138,12 @@ public final class LinkStatusText {
                             .map(note -> new Note(note.number(), note.timeMs(), note.isCertain(), note.text()))
                             .toList(),
                     hasMessages ? "messages" : "bytes",
-                    hasMessages ? new Messages(reader.next(), reader.end(), reader.compression().toString()) : null,
+                    hasMessages
+                            ? new Messages(
+                                    reader.next(),
+                                    reader.end(),
+                                    reader.compression().toString())
+                            : null,
                     ConsumerStatus.list(directory, control, System.currentTimeMillis()).stream()
                             .map(LinkStatusText::consumer)
                             .toList());
@@ -140,12 +157,19 @@ public final class LinkStatusText {
 
     private static Site site(final StreamStatus.Peer peer) {
         final SiteStatus site = peer.connection();
-        final String cause = site.cause() == null ? "unknown" : site.cause().name().toLowerCase(Locale.ROOT);
+        final String cause =
+                site.cause() == null ? "unknown" : site.cause().name().toLowerCase(Locale.ROOT);
         return new Site(
                 site.name(),
-                new Progress(peer.entry().first(), peer.durable(), peer.entry().heardMs(), orNull(peer.entry().failure())),
+                new Progress(
+                        peer.entry().first(),
+                        peer.durable(),
+                        peer.entry().heardMs(),
+                        orNull(peer.entry().failure())),
                 site.state(),
-                site.state() == SiteStatus.State.STALLED ? new Stall(cause, site.stalledSinceMs(), site.problem()) : null,
+                site.state() == SiteStatus.State.STALLED
+                        ? new Stall(cause, site.stalledSinceMs(), site.problem())
+                        : null,
                 PathText.fields(site.path()),
                 new Standing(peer.relation(), peer.lag(), peer.hasSeenEpoch(), orNull(peer.alert())));
     }

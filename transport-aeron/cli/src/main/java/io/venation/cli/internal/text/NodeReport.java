@@ -62,7 +62,12 @@ public record NodeReport(
 
     /** Describes the network's store. Until the node has read the ledger, it has only a summary and no warning. */
     public record Store(
-            String summary, List<String> warnings, Integer copies, Long frames, Long incompleteFrames, List<Shard> shards) {}
+            String summary,
+            List<String> warnings,
+            Integer copies,
+            Long frames,
+            Long incompleteFrames,
+            List<Shard> shards) {}
 
     /** Describes a shard. Its frames are null if their number is unknown. */
     public record Shard(
@@ -82,7 +87,8 @@ public record NodeReport(
     public record Message(String time, NodeId origin, String id, String text) {
         public static Message of(final String time, final Broadcast broadcast) {
             final String text = new String(broadcast.data(), UTF_8);
-            return new Message(time, NodeId.of(broadcast.origin()), broadcast.id().toString(), text);
+            return new Message(
+                    time, NodeId.of(broadcast.origin()), broadcast.id().toString(), text);
         }
     }
 

@@ -63,7 +63,8 @@ public final class NodeStatusText {
     }
 
     private static NodeReport.Change change(final PlannedChange change) {
-        return new NodeReport.Change(ids(change.members()), change.trust(), ids(change.signers()), change.neededCount());
+        return new NodeReport.Change(
+                ids(change.members()), change.trust(), ids(change.signers()), change.neededCount());
     }
 
     private static NodeReport.Message message(final NodeStatus.Received received) {
@@ -90,7 +91,8 @@ public final class NodeStatusText {
                 disk == null ? null : disk.frameCount(),
                 disk == null
                         ? null
-                        : new NodeReport.Disk(disk.storedBytes(), disk.freeBytes(), disk.totalBytes(), disk.readCount()),
+                        : new NodeReport.Disk(
+                                disk.storedBytes(), disk.freeBytes(), disk.totalBytes(), disk.readCount()),
                 latencyNs == null ? null : latencyNs / 1e9,
                 lie,
                 invalid,

@@ -17,7 +17,10 @@ public final class OmissionReport {
     }
 
     /** Contains the fields of {@code --json} that describe the omissions. Only a command that copies has entries. */
-    public record Omissions(boolean isComplete, long failedCount, @Json.Inline Entries entries) {
+    public record Omissions(
+            boolean isComplete,
+            long failedCount,
+            @Json.Inline Entries entries) {
         /** Describes a stored object which lacks so many entries of its source. */
         public static Omissions of(final long failedCount) {
             return new Omissions(failedCount == 0, failedCount, null);

@@ -29,7 +29,10 @@ public final class StatusJson {
      * @param details a record or a map with the fields that only some commands have. They follow the metrics.
      */
     public static String of(final String command, final Samples metrics, final Object details) {
-        record Status(String command, Map<String, Family> metrics, @Json.Inline Object details) {}
+        record Status(
+                String command,
+                Map<String, Family> metrics,
+                @Json.Inline Object details) {}
         final Map<String, Family> byName = new LinkedHashMap<>();
         metrics.values().forEach((metric, values) -> byName.put(metric.exportedName(), family(metric, values)));
         return Json.of(new Status(command, byName, details));

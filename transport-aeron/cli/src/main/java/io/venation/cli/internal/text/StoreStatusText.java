@@ -39,7 +39,8 @@ final class StoreStatusText {
                 .mapToObj(i -> shard(store, i, slots.get(i)))
                 .toList();
         final String summary = summary(store, frameCount, incompleteCount);
-        return new NodeReport.Store(summary, warnings(status), store.map().copies(), frameCount, incompleteCount, shards);
+        return new NodeReport.Store(
+                summary, warnings(status), store.map().copies(), frameCount, incompleteCount, shards);
     }
 
     private static NodeReport.Shard shard(final StoreStatus store, final int index, final List<List<Integer>> slots) {
@@ -53,7 +54,9 @@ final class StoreStatusText {
                 NodeStatusText.ids(shard.holders()),
                 NodeStatusText.id(shard.joining()),
                 shard.isChanging() ? NodeStatusText.id(shard.leaving()) : null,
-                shard.isChanging() ? status.reason().name().toLowerCase(Locale.ROOT).replace('_', ' ') : null,
+                shard.isChanging()
+                        ? status.reason().name().toLowerCase(Locale.ROOT).replace('_', ' ')
+                        : null,
                 lossMs == null ? null : time(lossMs),
                 readCount(store, index));
     }

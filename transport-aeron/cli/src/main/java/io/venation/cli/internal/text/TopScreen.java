@@ -90,7 +90,8 @@ public final class TopScreen {
                     notes.add(site.name() + ": over " + site.networkPath().text());
                 }
                 if (site.stall() != null) {
-                    notes.add(site.name() + stream + " is stalled: " + site.stall().text());
+                    notes.add(site.name() + stream + " is stalled: "
+                            + site.stall().text());
                 }
             }
         }

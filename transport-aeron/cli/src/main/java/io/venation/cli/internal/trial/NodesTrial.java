@@ -122,7 +122,8 @@ public final class NodesTrial extends Trial {
         final NodeId id = NodeId.parse(node.id());
         await(
                 running(),
-                known -> known.stream().anyMatch(other -> id.equals(other.node()) && other.state() == Member.State.GONE),
+                known ->
+                        known.stream().anyMatch(other -> id.equals(other.node()) && other.state() == Member.State.GONE),
                 "node " + node.number() + " is gone");
         print("node %d is gone; all other nodes know it after %.1f s"
                 .formatted(node.number(), (System.nanoTime() - startNs) / 1e9));

@@ -490,7 +490,9 @@ final class DistributedCAMTest {
             final Digest old =
                     snapshots(cam).create("site", root, Instant.EPOCH).digest();
             assertTrue(cam.offer(root));
-            final Digest latest = snapshots(cam).replace("site", root, OptionalInt.empty(), 0, LATER).digest();
+            final Digest latest = snapshots(cam)
+                    .replace("site", root, OptionalInt.empty(), 0, LATER)
+                    .digest();
             assertFalse(cam.roots().containsKey(old));
             assertTrue(HolderNodes.pin(cam, old));
             assertTrue(cam.roots().containsKey(old));

@@ -73,8 +73,8 @@ public final class LinkAgent implements Agent, AutoCloseable {
             CloseHelper.quietCloseAll(streams(), arbiter);
             throw e;
         }
-        turns.open(() -> Closing.all(
-                () -> CloseHelper.close(server), streams(), this::leave, () -> CloseHelper.close(arbiter)));
+        turns.open(() ->
+                Closing.all(() -> CloseHelper.close(server), streams(), this::leave, () -> CloseHelper.close(arbiter)));
     }
 
     private Protocol protocol() {
@@ -142,7 +142,11 @@ public final class LinkAgent implements Agent, AutoCloseable {
                     plan.retention,
                     plan.log));
         }
-        sink = new Sink(env, SessionChannel.dialer(context, protocol(), plan.peers.firstEntry().getValue()), copies);
+        sink = new Sink(
+                env,
+                SessionChannel.dialer(
+                        context, protocol(), plan.peers.firstEntry().getValue()),
+                copies);
     }
 
     /** If this fails, the original drops this site after its silence. */

@@ -86,7 +86,8 @@ public final class SitePlan implements Cloneable {
     public boolean countsFrames;
 
     /** Receives one line for each event. */
-    public Consumer<String> log = event -> LoggerFactory.getLogger("io.venation.log.Site").info("{}", event);
+    public Consumer<String> log =
+            event -> LoggerFactory.getLogger("io.venation.log.Site").info("{}", event);
 
     /** Returns the agent that the site's thread runs, so that a status page can watch its turns. */
     public Function<LinkAgent, Agent> watch = agent -> agent;
@@ -120,7 +121,9 @@ public final class SitePlan implements Cloneable {
 
     /** Returns the name of the stream of each directory. */
     public List<String> streamNames(final List<Path> listed) {
-        return sourceNames.isEmpty() ? listed.stream().map(LinkProtocol::streamName).toList() : sourceNames;
+        return sourceNames.isEmpty()
+                ? listed.stream().map(LinkProtocol::streamName).toList()
+                : sourceNames;
     }
 
     /** Returns the checked name of the site. */

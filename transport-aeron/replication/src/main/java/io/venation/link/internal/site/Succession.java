@@ -211,8 +211,11 @@ final class Succession {
                     null);
         }
         // Streams that move together follow their list, which can have been forced here.
-        if (!stream.site.options.listens() && !pending.isForced() && (stream.site.ownership == null || stream.isList())) {
-            return new Obstacle("this site does not listen, so no other site could follow it. Give it an address", name);
+        if (!stream.site.options.listens()
+                && !pending.isForced()
+                && (stream.site.ownership == null || stream.isList())) {
+            return new Obstacle(
+                    "this site does not listen, so no other site could follow it. Give it an address", name);
         }
         final boolean hasAnswered = stream.hasAnswered(original.via());
         if (phase == State.ASKING && pending.id().equals(original.report().refused())) {

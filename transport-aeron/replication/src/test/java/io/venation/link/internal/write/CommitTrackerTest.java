@@ -116,7 +116,8 @@ final class CommitTrackerTest {
     /** Checks the last message as a batch with acks=1, and by the writer's acknowledgement. */
     private void assertOutcomes(final Outcome durable, final Outcome acknowledged) {
         assertEquals(
-                List.of(durable, acknowledged), List.of(tracker.outcome(Goal.DURABLE, ticket), tracker.outcome(ticket)));
+                List.of(durable, acknowledged),
+                List.of(tracker.outcome(Goal.DURABLE, ticket), tracker.outcome(ticket)));
     }
 
     @Test

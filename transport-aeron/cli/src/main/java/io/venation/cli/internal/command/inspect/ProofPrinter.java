@@ -151,7 +151,11 @@ public record ProofPrinter(Console console, String name, boolean json, Set<Diges
 
     private void print(final FrameProof proven) {
         if (json) {
-            record Frame(UUID stream, long sequence, Digest digest, @Json.Inline Signed payload) {}
+            record Frame(
+                    UUID stream,
+                    long sequence,
+                    Digest digest,
+                    @Json.Inline Signed payload) {}
             final Signed payload = new Signed(proven.payload(), signers(proven.nodes()));
             console.line(Json.merged(OK, new Frame(proven.streamId(), proven.sequence(), proven.digest(), payload)));
             return;
@@ -164,7 +168,11 @@ public record ProofPrinter(Console console, String name, boolean json, Set<Diges
     private void print(final MessageProof proven) {
         final int length = proven.data().remaining();
         if (json) {
-            record Message(UUID stream, long number, long timeMs, @Json.Inline Signed payload) {}
+            record Message(
+                    UUID stream,
+                    long number,
+                    long timeMs,
+                    @Json.Inline Signed payload) {}
             final byte[] data = new byte[length];
             proven.data().get(data);
             final Signed payload = new Signed(data, signers(proven.nodes()));
@@ -204,10 +212,15 @@ public record ProofPrinter(Console console, String name, boolean json, Set<Diges
     private void print(final DeliveryProof proven) {
         final Certificate certificate = proven.certificate();
         if (json) {
-            record Delivery(Digest network, Digest id, @Json.Inline Signed payload) {}
+            record Delivery(
+                    Digest network, Digest id, @Json.Inline Signed payload) {}
             final Signed payload = new Signed(proven.data(), signers(certificate));
             console.line(Json.merged(
-                    OK, new Delivery(certificate.statement().network(), certificate.statement().slot(), payload)));
+                    OK,
+                    new Delivery(
+                            certificate.statement().network(),
+                            certificate.statement().slot(),
+                            payload)));
             return;
         }
         console.line(

@@ -46,7 +46,9 @@ final class ByteReading implements StreamReading {
         buffer.getBytes(offset, payload);
         if (command.json()) {
             record Frame(long sequence, int bytes, String data) {}
-            command.console().line(Json.of(new Frame(sequence, length, Base64.getEncoder().encodeToString(payload))));
+            command.console()
+                    .line(Json.of(
+                            new Frame(sequence, length, Base64.getEncoder().encodeToString(payload))));
         } else {
             command.console().write(payload);
         }

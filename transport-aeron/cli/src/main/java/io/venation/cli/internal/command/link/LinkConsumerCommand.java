@@ -111,6 +111,10 @@ public final class LinkConsumerCommand extends StorageCommand {
     }
 
     private void print(final Map<String, Object> fields, final String text) {
-        console().line(json() ? Json.merged(Map.of("name", name), new TreeMap<>(fields)) : "consumer " + name + " " + text);
+        console()
+                .line(
+                        json()
+                                ? Json.merged(Map.of("name", name), new TreeMap<>(fields))
+                                : "consumer " + name + " " + text);
     }
 }

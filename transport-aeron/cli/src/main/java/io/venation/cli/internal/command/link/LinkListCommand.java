@@ -74,12 +74,21 @@ public final class LinkListCommand extends StorageCommand {
         }
 
         Record fields() {
-            record Health(String role, long epoch, long copies, List<String> warnings, Map<String, String> troubledSites) {}
-            record Fields(String name, boolean isRunning, @Json.Inline Health health, String error) {}
+            record Health(
+                    String role, long epoch, long copies, List<String> warnings, Map<String, String> troubledSites) {}
+            record Fields(
+                    String name,
+                    boolean isRunning,
+                    @Json.Inline Health health,
+                    String error) {}
             final Health health = status == null
                     ? null
                     : new Health(
-                            status.role().label(), status.epoch(), status.copyCount(), status.warnings(), troubledSites());
+                            status.role().label(),
+                            status.epoch(),
+                            status.copyCount(),
+                            status.warnings(),
+                            troubledSites());
             return new Fields(name, isRunning, health, error);
         }
     }

@@ -155,7 +155,11 @@ public final class LinkPromoteCommand extends StorageCommand {
                 .line(
                         json()
                                 ? Json.merged(
-                                        new Promoted(name, result.epoch().number(), result.epoch().id(), result.isChanged()),
+                                        new Promoted(
+                                                name,
+                                                result.epoch().number(),
+                                                result.epoch().id(),
+                                                result.isChanged()),
                                         new Risks(wasForced, isAlone, result.missing(), result.warnings()))
                                 : prefix + "this site " + (result.isChanged() ? "is now" : "is already")
                                         + " the original, in epoch "

@@ -105,7 +105,10 @@ public final class LinkRetainCommand extends StorageCommand {
     }
 
     private static String json(final RetentionHold hold) {
-        record Held(List<String> consumers, List<String> sites, @Json.Name("upToBytes") Long upToBytes) {}
+        record Held(
+                List<String> consumers,
+                List<String> sites,
+                @Json.Name("upToBytes") Long upToBytes) {}
         return Json.of(new Held(hold.consumers(), hold.sites(), hold.isEmpty() ? null : hold.bytes()));
     }
 

@@ -162,7 +162,8 @@ public final class LinkRunCommand extends SiteCommand {
         return pageOption.openLinks(
                 () -> {
                     final Map<String, Path> byName = new LinkedHashMap<>();
-                    plan.directories.list()
+                    plan.directories
+                            .list()
                             .forEach(directory -> byName.putIfAbsent(LinkProtocol.streamName(directory), directory));
                     return byName;
                 },

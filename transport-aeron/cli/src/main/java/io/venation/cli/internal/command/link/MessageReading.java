@@ -25,7 +25,12 @@ final class MessageReading implements StreamReading {
     private static final int BATCH_LENGTH = 60 << 10;
 
     private record Message(
-            long number, long timeMs, long sequence, int bytes, String data, @Json.Inline Attributes attributes) {}
+            long number,
+            long timeMs,
+            long sequence,
+            int bytes,
+            String data,
+            @Json.Inline Attributes attributes) {}
 
     private record Attributes(boolean isNull, long timestampMs, String key, List<Header> headers) {
         /** Returns null for a message that has only a value. */

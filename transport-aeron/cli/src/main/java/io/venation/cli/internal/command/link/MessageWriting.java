@@ -68,7 +68,12 @@ final class MessageWriting extends StreamWriting {
 
     @Override
     String json() {
-        record Result(long messages, long bytes, long skipped, long next, @Json.Inline Record details) {}
+        record Result(
+                long messages,
+                long bytes,
+                long skipped,
+                long next,
+                @Json.Inline Record details) {}
         return Json.of(new Result(count, byteCount, source.skippedCount(), next(), source.details()));
     }
 }

@@ -92,7 +92,8 @@ abstract class SiteCommand extends StorageCommand {
                 PageServer page = openPage(plan, new CounterMetrics(driver.aeron()));
                 Site site = start(plan, driver, page);
                 KafkaEndpoint _ = openKafka()) {
-            return ServeRunner.await(console(), activity + " until interrupted" + page.greeting(), () -> failureOf(site));
+            return ServeRunner.await(
+                    console(), activity + " until interrupted" + page.greeting(), () -> failureOf(site));
         } catch (final IllegalArgumentException e) {
             throw new ParameterException(spec().commandLine(), e.getMessage(), e);
         } catch (final AeronException e) {

@@ -16,8 +16,7 @@ import java.util.stream.Stream;
  * @param parent the value of {@code --all-in}, or null.
  * @param together the same with {@code --together}, otherwise null.
  */
-record SiteDirectories(List<Path> named, Path parent, Path together, boolean hasTopics)
-        implements StreamDirectories {
+record SiteDirectories(List<Path> named, Path parent, Path together, boolean hasTopics) implements StreamDirectories {
     @Override
     public List<Path> list() throws IOException {
         return parent == null

@@ -26,7 +26,10 @@ final class WriteWatch implements AutoCloseable {
 
     /** Starts to watch. The timeout can be null. Close this object before the writer. */
     WriteWatch(
-            final Duration timeout, final Closeable input, final JournalWriter writer, final BooleanSupplier isWaiting) {
+            final Duration timeout,
+            final Closeable input,
+            final JournalWriter writer,
+            final BooleanSupplier isWaiting) {
         this.timeout = timeout;
         this.input = input;
         this.writer = writer;

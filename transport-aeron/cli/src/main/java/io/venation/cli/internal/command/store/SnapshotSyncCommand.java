@@ -456,7 +456,8 @@ public final class SnapshotSyncCommand extends StorageCommand {
                             Traffic.pathText(traffic)));
             return;
         }
-        record Copied(int roots, long rootsComplete, @Json.Inline FetchedFrames frames, long bytesShared) {}
+        record Copied(
+                int roots, long rootsComplete, @Json.Inline FetchedFrames frames, long bytesShared) {}
         record Messages(int messages, long messageBytes) {}
         final Copied copied = new Copied(rootCount, complete, FetchedFrames.of(sum), sum.sharedBytes());
         final Messages messages =

@@ -105,8 +105,7 @@ final class SourceImport {
     }
 
     private FileTreeImporter.Stored putFiles(final RootedStore store, final Progress progress) {
-        final FileTreeImporter importer =
-                new FileTreeImporter(store, progress, command.console()::error);
+        final FileTreeImporter importer = new FileTreeImporter(store, progress, command.console()::error);
         final FileTreeImporter.Stored stored = importer.put(source.orElseThrow(), options, omitted);
         topMode = OptionalInt.of(importer.topMode());
         return stored;

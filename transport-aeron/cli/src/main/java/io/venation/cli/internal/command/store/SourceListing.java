@@ -43,7 +43,11 @@ final class SourceListing {
             throw new CommandFailure(OsError.of(RawPath.printable(walk.path()), e), e);
         }
         if (json) {
-            record Totals(boolean isDryRun, long bytes, long files, @Json.Inline Omissions omissions) {}
+            record Totals(
+                    boolean isDryRun,
+                    long bytes,
+                    long files,
+                    @Json.Inline Omissions omissions) {}
             console.line(Json.of(new Totals(true, byteCount, fileCount, Omissions.of(omitted))));
         } else {
             console.line(String.format(

@@ -123,8 +123,9 @@ public final class StoreServeCommand extends SingleStoreCommand {
         sessions.ended(error == null);
         if (json()) {
             record Session(String peer, long questions, long frames, double seconds, boolean isOk, String error) {}
-            console().line(Json.of(new Session(
-                    summary.peer(), summary.questions(), summary.frameCount(), seconds, error == null, error)));
+            console()
+                    .line(Json.of(new Session(
+                            summary.peer(), summary.questions(), summary.frameCount(), seconds, error == null, error)));
         } else {
             console()
                     .line(String.format(

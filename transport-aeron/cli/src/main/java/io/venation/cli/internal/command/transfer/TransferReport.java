@@ -48,7 +48,11 @@ public record TransferReport(TransferSummary summary, TransferDetails details) {
     }
 
     private void print(
-            final Console console, final String label, final long failedCount, final Entries entries, final boolean json) {
+            final Console console,
+            final String label,
+            final long failedCount,
+            final Entries entries,
+            final boolean json) {
         if (json) {
             console.line(json(new Omissions(isComplete(), failedCount, entries)));
         } else if (summary.ok()) {
@@ -91,7 +95,10 @@ public record TransferReport(TransferSummary summary, TransferDetails details) {
                         isIncremental ? details.unchangedFiles() : null,
                         has(TransferFeature.DELETE) ? details.deletedEntries() : null),
                 new Speed(
-                        details.sentBytes(), summary.seconds(), summary.gigabytesPerSecond(), summary.framesPerSecond()),
+                        details.sentBytes(),
+                        summary.seconds(),
+                        summary.gigabytesPerSecond(),
+                        summary.framesPerSecond()),
                 new Checks(summary.rejected(), summary.kernel(), chainHead, PathText.fields(summary.path())),
                 omissions,
                 Map.of("ok", isComplete()));

@@ -160,7 +160,10 @@ final class FromAeronTest extends StockDriverTest {
     }
 
     private static void failOver(final Path directory) {
-        assertEquals(0, CommandRun.of("link", "promote", directory.toString(), "--force").exitCode());
+        assertEquals(
+                0,
+                CommandRun.of("link", "promote", directory.toString(), "--force")
+                        .exitCode());
     }
 
     /** Uses the offsets of the format's page. */

@@ -99,7 +99,8 @@ final class StalledLinkCommandTest {
 
     @Test
     void shouldShowStallAndPathInTop() throws IOException {
-        final TopScreen.Status status = TopScreen.Status.of(CommandRun.of("link", "status", folder.toString(), "--json").out());
+        final TopScreen.Status status = TopScreen.Status.of(
+                CommandRun.of("link", "status", folder.toString(), "--json").out());
         assertLinesMatch(
                 List.of(
                         ">> totals >>",
