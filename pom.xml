@@ -547,7 +547,7 @@
               <notimestamp>true</notimestamp>
               <detectJavaApiLink>false</detectJavaApiLink>
               <!-- Each depth of subpackages needs its pattern. -->
-              <excludePackageNames>*.codec:*.codec.*:*.internal:*.internal.*:*.internal.*.*:*.internal.*.*.*</excludePackageNames>
+              <excludePackageNames>*.internal:*.internal.*:*.internal.*.*:*.internal.*.*.*</excludePackageNames>
               <additionalJOptions>
                 <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
               </additionalJOptions>

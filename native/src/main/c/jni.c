@@ -6,7 +6,7 @@
 #include "receipts.h"
 #include "sealed_frames.h"
 
-#define ENTRY(name) Java_io_venation_nativehash_NativeHash_##name
+#define ENTRY(name) Java_io_venation_nativehash_internal_NativeHash_##name
 #define UNUSED (void)environment, (void)type
 
 static const uint32_t MODE_FLAGS = BLAKE3_KEYED_HASH | BLAKE3_DERIVE_KEY_CONTEXT | BLAKE3_DERIVE_KEY_MATERIAL;

@@ -7,7 +7,7 @@
 
 #include "message_runs.h"
 
-#define ENTRY(name) Java_io_venation_nativehash_SystemCipher_##name
+#define ENTRY(name) Java_io_venation_nativehash_internal_SystemCipher_##name
 #define UNUSED (void)environment, (void)type
 #define POINTER(address) ((void *)(uintptr_t)(address))
 #define BIND(name) (name = (__typeof__(name))(uintptr_t)*next++)

@@ -4,7 +4,7 @@
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    xmlns:xi="http://www.w3.org/2001/XInclude"
-                   package="io.venation.codec.ledger"
+                   package="io.venation.internal.codec.ledger"
                    id="9"
                    version="1"
                    semanticVersion="1"

@@ -5,7 +5,7 @@
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    xmlns:xi="http://www.w3.org/2001/XInclude"
-                   package="io.venation.codec.journal"
+                   package="io.venation.internal.codec.journal"
                    id="7"
                    version="1"
                    semanticVersion="1"

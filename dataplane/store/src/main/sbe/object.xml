@@ -4,7 +4,7 @@
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    xmlns:xi="http://www.w3.org/2001/XInclude"
-                   package="io.venation.codec.object"
+                   package="io.venation.internal.codec.object"
                    id="2"
                    version="2"
                    semanticVersion="2"

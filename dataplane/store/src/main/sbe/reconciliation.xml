@@ -1,10 +1,10 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  Messages of io.venation.replica.SetReconciler.
+  Messages of io.venation.replica.internal.SetReconciler.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    xmlns:xi="http://www.w3.org/2001/XInclude"
-                   package="io.venation.codec.reconciliation"
+                   package="io.venation.internal.codec.reconciliation"
                    id="6"
                    version="1"
                    semanticVersion="1"

@@ -4,7 +4,7 @@
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    xmlns:xi="http://www.w3.org/2001/XInclude"
-                   package="io.venation.codec.store"
+                   package="io.venation.internal.codec.store"
                    id="5"
                    version="1"
                    semanticVersion="1"

@@ -5,7 +5,7 @@
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    xmlns:xi="http://www.w3.org/2001/XInclude"
-                   package="io.venation.codec.node"
+                   package="io.venation.internal.codec.node"
                    id="21"
                    version="1"
                    semanticVersion="1"
@@ -84,7 +84,7 @@
   </sbe:message>
   <sbe:message name="PutFrames" id="20" description="from a user: stores frames in the network">
     <field name="id" id="1" type="uint64" description="the answer has the same one"/>
-    <field name="sweep" id="2" type="uint64" description="number of the upload, see io.venation.cam.StoreCommand"/>
+    <field name="sweep" id="2" type="uint64" description="number of the upload, see io.venation.cam.internal.StoreCommand"/>
     <field name="isMarks" id="4" type="BooleanType" description="whether the frames are the marks of this sweep, which full nodes store too"/>
     <data name="digests" id="3" type="varBytes" description="1 to 64 digests of 32 bytes. The node requests the frames that are missing"/>
   </sbe:message>
@@ -121,7 +121,7 @@
     <data name="readCounts" id="4" type="varBytes" description="frames read for users in the last minute: 8 bytes for each shard"/>
   </sbe:message>
   <sbe:message name="GetWork" id="28" description="from a stranger: asks for the work that makes it a guest of a public network"/>
-  <sbe:message name="Work" id="29" description="answers a GetWork, see io.venation.guest.ProofOfWork">
+  <sbe:message name="Work" id="29" description="answers a GetWork, see io.venation.guest.internal.ProofOfWork">
     <field name="network" id="1" type="Digest" description="id of the network"/>
     <field name="beacon" id="2" type="Digest"/>
     <field name="day" id="3" type="int64" description="of the beacon, days since 1970; 0 if the node has no beacon yet"/>

@@ -5,7 +5,7 @@
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    xmlns:xi="http://www.w3.org/2001/XInclude"
-                   package="io.venation.codec.link"
+                   package="io.venation.internal.codec.link"
                    id="19"
                    version="5" semanticVersion="5"
                    description="a journal, from its source to its sinks"

@@ -4,7 +4,7 @@
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    xmlns:xi="http://www.w3.org/2001/XInclude"
-                   package="io.venation.codec.peer"
+                   package="io.venation.internal.codec.peer"
                    id="18"
                    version="3"
                    semanticVersion="3"

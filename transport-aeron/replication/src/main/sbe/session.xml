@@ -6,7 +6,7 @@
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    xmlns:xi="http://www.w3.org/2001/XInclude"
-                   package="io.venation.codec.session"
+                   package="io.venation.internal.codec.session"
                    id="16"
                    version="1"
                    semanticVersion="1"

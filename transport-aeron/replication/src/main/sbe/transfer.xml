@@ -11,7 +11,7 @@
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    xmlns:xi="http://www.w3.org/2001/XInclude"
-                   package="io.venation.codec.transfer"
+                   package="io.venation.internal.codec.transfer"
                    id="17"
                    version="6"
                    semanticVersion="6"

@@ -1,11 +1,11 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  Messages of the TLS connection between two nodes (io.venation.security.SecureConnection). Each message follows its
+  Messages of the TLS connection between two nodes (io.venation.security.internal.SecureConnection). Each message follows its
   length, a uint16 that counts the message header and the body.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    xmlns:xi="http://www.w3.org/2001/XInclude"
-                   package="io.venation.codec.security"
+                   package="io.venation.internal.codec.security"
                    id="20"
                    version="2"
                    semanticVersion="1"

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.bench.internal.message.Payload;
 import io.venation.bench.internal.wan.EmulatedLine;
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

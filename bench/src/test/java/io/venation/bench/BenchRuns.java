@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Runs benchmarks for the tests, each in a process of its own. No test checks a measured value. */
-final class BenchRuns {
+public final class BenchRuns {
     private BenchRuns() {}
 
     /** Runs a benchmark with {@code --json}, and counts its rows. Only the further words may contain spaces. */
-    static void assertRows(final int rowCount, final String benchmark, final String... further)
+    public static void assertRows(final int rowCount, final String benchmark, final String... further)
             throws IOException, InterruptedException {
         final List<String> words = new ArrayList<>(List.of(("bench " + benchmark + " --json").split(" ")));
         words.addAll(List.of(further));
@@ -29,7 +29,7 @@ final class BenchRuns {
         return output;
     }
 
-    static ProcessBuilder command(final String... words) throws IOException, InterruptedException {
+    public static ProcessBuilder command(final String... words) throws IOException, InterruptedException {
         final List<String> command =
                 new ArrayList<>(TestLauncher.command(List.of(words).contains("kernels")));
         command.addAll(List.of(words));

@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.LatticePlane;
+import io.venation.bench.internal.BenchCommand;
+import io.venation.cli.VenationMain;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.Kernels;
-import io.venation.nativehash.NativeHash;
-import io.venation.tuning.HostFacts;
+import io.venation.nativehash.internal.NativeHash;
+import io.venation.sim.Fault;
+import io.venation.tuning.internal.HostFacts;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
@@ -43,7 +46,6 @@ final class BoundariesTest {
             "nativehash",
             "hashing",
             "internal",
-            "codec",
             "frame",
             "receipt",
             "seal",
@@ -59,12 +61,12 @@ final class BoundariesTest {
             "replica",
             "snapshot",
             "node",
-            "sim",
             "overlay",
             "ledger",
             "guest",
             "consensus",
             "cam",
+            "sim",
             "tuning",
             "metrics",
             "security",
@@ -78,6 +80,16 @@ final class BoundariesTest {
             "host",
             "cli",
             "bench");
+
+    /** One class of each jar of the product. */
+    private static final List<Class<?>> PRODUCT = List.of(
+            NativeHash.class,
+            Kernels.class,
+            LatticeFrame.class,
+            HostFacts.class,
+            LatticePlane.class,
+            Fault.class,
+            VenationMain.class);
 
     /** Packages of {@code dataplane} that use the operating system. The others must run in a simulator. */
     private static final Set<String> SYSTEM_PACKAGES = Set.of("store", "file");
@@ -94,6 +106,15 @@ final class BoundariesTest {
                     + "util/concurrent/(?!TimeUnit$).*)");
 
     private static final Pattern CLASS_NAME = Pattern.compile("io/venation/([a-z]+)/(?:[a-z]+/)*[A-Z]");
+
+    /** Returns the classes that a seed must repeat: those of {@code dataplane}, and the simulator of its protocols. */
+    private static List<ClassModel> repeatableClasses() throws Exception {
+        return Stream.concat(
+                        classes(LatticeFrame.class).stream(),
+                        classes(Fault.class).stream()
+                                .filter(model -> packageOf(model).equals("sim")))
+                .toList();
+    }
 
     private static List<ClassModel> classes(final Class<?> anchor) throws Exception {
         final Path place = Path.of(
@@ -169,13 +190,21 @@ final class BoundariesTest {
     /** No setting may let a production node sign conflicting votes. */
     @Test
     void shouldLetOnlyTheEntryPointOfTrialsEnableEquivocation() throws Exception {
-        assertEquals(
-                Set.of("TriedNodeMain"), namesOf(LatticePlane.class, model -> calls(model, "Equivocation.enable")));
-        assertEquals(
-                Set.of(),
-                namesOf(
-                        LatticePlane.class,
-                        model -> calls(model, "LyingHost.<init>") && !calls(model, "Equivocation.condition")));
+        final Predicate<ClassModel> enables = model -> calls(model, "Equivocation.enable");
+        final Predicate<ClassModel> lies =
+                model -> calls(model, "LyingHost.<init>") && !calls(model, "Equivocation.condition");
+        assertEquals(Set.of("TriedNodeMain"), namesOf(VenationMain.class, enables));
+        assertEquals(Set.of(), namesOf(VenationMain.class, lies));
+        assertEquals(Set.of(), namesOf(LatticePlane.class, enables.or(lies)));
+    }
+
+    @Test
+    void shouldKeepSimulatorsAndTrialsOutOfTheLibraries() throws Exception {
+        final Predicate<ClassModel> isForTests =
+                model -> model.thisClass().asInternalName().matches(".*(/sim/|/trial/|/Model[A-Z]|Scenario).*");
+        assertTrue(namesOf(Fault.class, isForTests).containsAll(Set.of("LedgerScenario", "LinkSimulation")));
+        assertEquals(Set.of(), namesOf(LatticeFrame.class, isForTests));
+        assertEquals(Set.of(), namesOf(LatticePlane.class, isForTests));
     }
 
     private static boolean calls(final ClassModel model, final String method) {
@@ -202,6 +231,7 @@ final class BoundariesTest {
                 "dataplane/protocols",
                 "transport-aeron/streams",
                 "transport-aeron/replication",
+                "transport-aeron/simulator",
                 "transport-aeron/node",
                 "transport-aeron/kafka",
                 "transport-aeron/cli")) {
@@ -229,8 +259,7 @@ final class BoundariesTest {
             }
         }
         final TreeSet<String> wrong = new TreeSet<>();
-        for (final Class<?> anchor :
-                List.of(NativeHash.class, Kernels.class, LatticeFrame.class, HostFacts.class, LatticePlane.class)) {
+        for (final Class<?> anchor : PRODUCT) {
             for (final ClassModel model : classes(anchor)) {
                 for (final String used : usedClasses(model, Pattern.compile("java.*|jdk.*|com/sun/.*"))) {
                     if (missing.contains(
@@ -247,13 +276,8 @@ final class BoundariesTest {
     void shouldUseOnlyPackagesBeforeTheirOwn() throws Exception {
         final TreeSet<String> wrong = new TreeSet<>();
         final TreeSet<String> found = new TreeSet<>();
-        for (final Class<?> anchor : List.of(
-                NativeHash.class,
-                Kernels.class,
-                LatticeFrame.class,
-                HostFacts.class,
-                LatticePlane.class,
-                BenchCommand.class)) {
+        for (final Class<?> anchor :
+                Stream.concat(PRODUCT.stream(), Stream.of(BenchCommand.class)).toList()) {
             for (final ClassModel model : classes(anchor)) {
                 final String own = packageOf(model);
                 if (own.isEmpty()) { // package-info
@@ -280,7 +304,7 @@ final class BoundariesTest {
     void shouldKeepEachCycleOfClassesInsideOnePart() throws Exception {
         final Pattern part = Pattern.compile("io/venation/(aeron|file|journal|link)/([a-z]+/)*[A-Z]\\w*");
         final Map<String, Set<String>> uses = new TreeMap<>();
-        for (final Class<?> anchor : List.of(LatticeFrame.class, LatticePlane.class)) {
+        for (final Class<?> anchor : List.of(LatticeFrame.class, LatticePlane.class, Fault.class)) {
             for (final ClassModel model : classes(anchor)) {
                 final Matcher own = part.matcher(model.thisClass().asInternalName());
                 if (own.lookingAt()) {
@@ -315,7 +339,7 @@ final class BoundariesTest {
     @Test
     void shouldGetClockAndRandomnessFromTheCaller() throws Exception {
         final TreeSet<String> wrong = new TreeSet<>();
-        for (final ClassModel model : classes(LatticeFrame.class)) {
+        for (final ClassModel model : repeatableClasses()) {
             for (final var entry : model.constantPool()) {
                 if (entry instanceof final MemberRefEntry member && !SYSTEM_PACKAGES.contains(packageOf(model))) {
                     final String name = member.owner().asInternalName() + "."
@@ -333,7 +357,7 @@ final class BoundariesTest {
     /** A protocol does everything through the host. So the simulator can run it. */
     @Test
     void shouldGiveProtocolsNoThreadsAndFiles() throws Exception {
-        final List<ClassModel> models = classes(LatticeFrame.class);
+        final List<ClassModel> models = repeatableClasses();
         final Set<String> protocols = new TreeSet<>();
         for (final ClassModel model : models) {
             if (!usedClasses(model, Pattern.compile("io/venation/node/.*")).isEmpty()) {

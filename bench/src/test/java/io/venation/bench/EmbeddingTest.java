@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.aeron.LatticePlane;
-import io.venation.cli.ReservedPorts;
+import io.venation.cli.internal.trial.ReservedPorts;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.Kernels;
 import io.venation.store.MappedFrameStore;

@@ -74,7 +74,7 @@ final class ManualNamesTest {
                     "--add-exports --add-modules --add-opens --enable-native-access --illegal-native-access",
                     "--sun-misc-unsafe-memory-access --tag --vfs-cache-mode pg_recvlogical pg_rewind pg_wal",
                     "AeronStat driverAgentInvoker reservedValue resourceLingerDurationNs",
-                    "Containerfile dependencyManagement ETag JAVA_HOME KiB OPTIONS Range SIGTERM VmHWM",
+                    "Containerfile dependencyManagement ETag Host JAVA_HOME KiB OPTIONS Range SIGTERM VmHWM",
                     "Drill OrderService TagExample")
             .split(" "));
 

@@ -1,6 +1,6 @@
 package io.venation.hashing;
 
-import io.venation.nativehash.NativeLibrary;
+import io.venation.nativehash.internal.NativeLibrary;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 import java.util.ArrayList;

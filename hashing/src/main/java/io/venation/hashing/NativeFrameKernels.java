@@ -1,10 +1,10 @@
 package io.venation.hashing;
 
-import io.venation.nativehash.NativeHash;
-import io.venation.nativehash.NativeLibrary;
+import io.venation.nativehash.internal.NativeHash;
+import io.venation.nativehash.internal.NativeLibrary;
 
 /** Implements {@link FrameKernels} in C, with one JNI call per method. */
-public final class NativeFrameKernels implements FrameKernels {
+final class NativeFrameKernels implements FrameKernels {
     private final String isa;
 
     /**

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
  * Computes receipt ids and chain heads with the SHA3-256 function of other kernels (lattice model §6). Kernels without
  * their own implementation use it. One thread. Allocates nothing after construction.
  */
-public final class ReceiptMessages {
+final class ReceiptMessages {
     private static final byte[] ID_DOMAIN = "HOLO-RECEIPT-1".getBytes(StandardCharsets.US_ASCII);
     private static final int ID_LENGTH = ID_DOMAIN.length + FrameKernels.RECEIPT_LENGTH;
     private static final int ID_STRIDE = 144;

@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 
 /** Implements {@link FrameKernels} in plain Java, one frame after the other. Runs on every JVM. */
-public final class ScalarFrameKernels implements FrameKernels {
+final class ScalarFrameKernels implements FrameKernels {
     private final MemorySegment scratch =
             Memory.allocate(2L * DIGEST_LENGTH + Blake3PaddedTree.LENGTH + HISTOGRAM_LENGTH);
     private final long iv = scratch.address();

@@ -13,7 +13,7 @@ import java.lang.ref.Reference;
  * messages, and for R96 at 128 bits on x86 without AVX-512, because a population count takes a dozen instructions
  * there.
  */
-public final class VectorFrameKernels implements FrameKernels {
+final class VectorFrameKernels implements FrameKernels {
     /** Number of frames whose histograms are hashed in one call. */
     private static final int BATCH = Blake3VectorKernel.PADDED_LIMIT;
 

@@ -3,8 +3,8 @@ package io.venation.hashing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.venation.nativehash.NativeHash;
-import io.venation.nativehash.NativeLibrary;
+import io.venation.nativehash.internal.NativeHash;
+import io.venation.nativehash.internal.NativeLibrary;
 import java.util.List;
 import java.util.stream.IntStream;
 

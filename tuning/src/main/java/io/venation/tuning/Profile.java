@@ -1,5 +1,6 @@
 package io.venation.tuning;
 
+import io.venation.tuning.internal.ChannelLimits;
 import io.venation.tuning.internal.Setting;
 import io.venation.tuning.internal.TypedText;
 import io.venation.tuning.internal.Units;

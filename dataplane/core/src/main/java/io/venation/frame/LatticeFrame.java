@@ -1,5 +1,6 @@
 package io.venation.frame;
 
+import io.venation.frame.internal.Relation;
 import io.venation.hashing.FrameKernels;
 
 /**

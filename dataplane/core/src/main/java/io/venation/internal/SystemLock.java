@@ -1,7 +1,7 @@
 package io.venation.internal;
 
-import io.venation.nativehash.NativeLibrary;
 import io.venation.nativehash.internal.Descriptors;
+import io.venation.nativehash.internal.NativeLibrary;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

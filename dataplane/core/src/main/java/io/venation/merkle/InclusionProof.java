@@ -1,5 +1,7 @@
 package io.venation.merkle;
 
+import io.venation.merkle.internal.ProofEncoding;
+import io.venation.merkle.internal.TreeShape;
 import io.venation.receipt.Digest;
 import java.util.List;
 

@@ -14,8 +14,8 @@ import java.security.NoSuchAlgorithmException;
  * <p>One thread.
  */
 public final class MerkleHasher {
-    static final byte LEAF = 0;
-    static final byte NODE = 1;
+    public static final byte LEAF = 0;
+    public static final byte NODE = 1;
 
     private static final int DIGEST_LENGTH = 32;
     private static final VenationProvider PROVIDER = new VenationProvider();

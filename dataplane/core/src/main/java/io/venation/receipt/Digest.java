@@ -1,8 +1,9 @@
 package io.venation.receipt;
 
-import io.venation.frame.LatticeCoordinates;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.LatticeCoordinates;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.Blake3;
+import io.venation.receipt.internal.ReceiptLayout;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

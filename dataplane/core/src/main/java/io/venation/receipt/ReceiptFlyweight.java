@@ -1,22 +1,22 @@
 package io.venation.receipt;
 
-import static io.venation.receipt.ReceiptLayout.BUDGET_OFFSET;
-import static io.venation.receipt.ReceiptLayout.CYCLE_OFFSET;
-import static io.venation.receipt.ReceiptLayout.DIGEST_OFFSET;
-import static io.venation.receipt.ReceiptLayout.FAIRNESS_SPREAD_OFFSET;
-import static io.venation.receipt.ReceiptLayout.FLAGS_OFFSET;
-import static io.venation.receipt.ReceiptLayout.FLAG_PHI;
-import static io.venation.receipt.ReceiptLayout.LONGEST_WAIT_OFFSET;
-import static io.venation.receipt.ReceiptLayout.MAGIC_OFFSET;
-import static io.venation.receipt.ReceiptLayout.PAYLOAD_LENGTH_OFFSET;
-import static io.venation.receipt.ReceiptLayout.PHASE_OFFSET;
-import static io.venation.receipt.ReceiptLayout.R96_DIGEST_OFFSET;
-import static io.venation.receipt.ReceiptLayout.SEQUENCE_OFFSET;
-import static io.venation.receipt.ReceiptLayout.SUITE_OFFSET;
-import static io.venation.receipt.ReceiptLayout.VERSION_OFFSET;
-import static io.venation.receipt.ReceiptLayout.WITNESS_HEAD_OFFSET;
+import static io.venation.receipt.internal.ReceiptLayout.BUDGET_OFFSET;
+import static io.venation.receipt.internal.ReceiptLayout.CYCLE_OFFSET;
+import static io.venation.receipt.internal.ReceiptLayout.DIGEST_OFFSET;
+import static io.venation.receipt.internal.ReceiptLayout.FAIRNESS_SPREAD_OFFSET;
+import static io.venation.receipt.internal.ReceiptLayout.FLAGS_OFFSET;
+import static io.venation.receipt.internal.ReceiptLayout.FLAG_PHI;
+import static io.venation.receipt.internal.ReceiptLayout.LONGEST_WAIT_OFFSET;
+import static io.venation.receipt.internal.ReceiptLayout.MAGIC_OFFSET;
+import static io.venation.receipt.internal.ReceiptLayout.PAYLOAD_LENGTH_OFFSET;
+import static io.venation.receipt.internal.ReceiptLayout.PHASE_OFFSET;
+import static io.venation.receipt.internal.ReceiptLayout.R96_DIGEST_OFFSET;
+import static io.venation.receipt.internal.ReceiptLayout.SEQUENCE_OFFSET;
+import static io.venation.receipt.internal.ReceiptLayout.SUITE_OFFSET;
+import static io.venation.receipt.internal.ReceiptLayout.VERSION_OFFSET;
+import static io.venation.receipt.internal.ReceiptLayout.WITNESS_HEAD_OFFSET;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 
 /**
  * Reads and writes the fields of a receipt at an absolute address of any alignment.
@@ -52,7 +52,7 @@ public final class ReceiptFlyweight {
     /**
      * Returns the magic.
      *
-     * @return u16, {@link ReceiptLayout#MAGIC} in a receipt.
+     * @return u16, {@code ReceiptLayout.MAGIC} in a receipt.
      */
     public int magic() {
         return OffHeap.getU16(address + MAGIC_OFFSET);

@@ -1,6 +1,6 @@
 package io.venation.ring;
 
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.message.ControlledMessageHandler;
 import io.venation.message.MessageClaim;
@@ -16,8 +16,8 @@ import io.venation.message.internal.MessageSender;
 import io.venation.message.internal.ReassemblyPool;
 import io.venation.message.internal.StreamEnd;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameSealer;
 import io.venation.seal.ResultCode;
+import io.venation.seal.internal.FrameSealer;
 import java.util.function.Consumer;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;

@@ -1,15 +1,16 @@
 package io.venation.seal;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Mechanism;
 import io.venation.internal.WorkMemory;
-import io.venation.nativehash.NativeHash;
+import io.venation.nativehash.internal.NativeHash;
 import io.venation.receipt.ReceiptFlyweight;
-import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.seal.internal.ReceiptRules;
 import java.lang.ref.Reference;
 import java.util.Objects;
 

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.hashing.DigestAlgorithm;
+import io.venation.merkle.internal.CompactRange;
+import io.venation.merkle.internal.ConsistencyProof;
+import io.venation.merkle.internal.MerkleTree;
 import io.venation.receipt.Digest;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;

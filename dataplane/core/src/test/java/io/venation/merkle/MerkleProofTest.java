@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.hashing.DigestAlgorithm;
+import io.venation.merkle.internal.CompactRange;
+import io.venation.merkle.internal.ConsistencyProof;
+import io.venation.merkle.internal.MerkleTree;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;
 import java.util.Arrays;

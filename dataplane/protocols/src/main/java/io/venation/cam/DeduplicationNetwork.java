@@ -1,8 +1,10 @@
 package io.venation.cam;
 
-import io.venation.cam.StoreMessage.Offer;
-import io.venation.cam.StoreMessage.State;
-import io.venation.cam.StoreMessage.StoreFrames;
+import io.venation.cam.internal.StoreMessage;
+import io.venation.cam.internal.StoreMessage.Offer;
+import io.venation.cam.internal.StoreMessage.State;
+import io.venation.cam.internal.StoreMessage.StoreFrames;
+import io.venation.cam.internal.StoreNode;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +23,7 @@ import java.util.function.Consumer;
  */
 public final class DeduplicationNetwork {
     /** Longest time of a put. */
-    static final long LIMIT_MS = 30_000;
+    public static final long LIMIT_MS = 30_000;
 
     /** Tells what has become of a put. */
     public sealed interface Result {
@@ -132,14 +134,14 @@ public final class DeduplicationNetwork {
     private final StoreNode node;
     private final Set<Put> puts = new LinkedHashSet<>();
 
-    DeduplicationNetwork(final StoreNode node) {
+    public DeduplicationNetwork(final StoreNode node) {
         this.node = node;
     }
 
     /**
      * Stores frames. This node must provide them until the result.
      *
-     * @param sweep   number of the upload, the result of {@link StoreCommand#open}.
+     * @param sweep   number of the upload, the result of {@code StoreCommand.open}.
      * @param isMarks whether the frames are the marks of this sweep, which full nodes store too.
      * @param frames  1 to {@value StoreMessage#FRAME_LIMIT}.
      * @param then    receives the result, within 30 s.
@@ -153,7 +155,7 @@ public final class DeduplicationNetwork {
     }
 
     /** Stores frames that have sweep numbers already. */
-    void put(final List<Offer> offers, final boolean isMarks, final Consumer<Result> then) {
+    public void put(final List<Offer> offers, final boolean isMarks, final Consumer<Result> then) {
         final Put put = new Put(offers, isMarks, then);
         puts.add(put);
         if (node.state() != null) {
@@ -163,7 +165,7 @@ public final class DeduplicationNetwork {
     }
 
     /** Begins the puts again whose holders have changed. */
-    void onState(final State state) {
+    public void onState(final State state) {
         List.copyOf(puts).forEach(put -> put.offer(state));
     }
 }

@@ -66,12 +66,12 @@ public record Shard(long since, List<Digest> holders, Digest joining, Digest lea
     }
 
     /** Begins a change. */
-    Shard changing(final long version, final Digest added, final Digest removed) {
+    public Shard changing(final long version, final Digest added, final Digest removed) {
         return new Shard(version, holders, added, removed);
     }
 
     /** Ends a change. Puts during the change remain valid, because they have both majorities. */
-    Shard changed(final List<Digest> next) {
+    public Shard changed(final List<Digest> next) {
         return new Shard(since, next, null, null);
     }
 }

@@ -1,10 +1,10 @@
 package io.venation.cam;
 
-import io.venation.codec.cam.ShardHoldersDecoder;
-import io.venation.codec.cam.ShardHoldersEncoder;
-import io.venation.frame.LatticeCoordinates;
 import io.venation.frame.LatticeFrame;
-import io.venation.node.NodeTypes;
+import io.venation.frame.internal.LatticeCoordinates;
+import io.venation.internal.codec.cam.ShardHoldersDecoder;
+import io.venation.internal.codec.cam.ShardHoldersEncoder;
+import io.venation.node.internal.NodeTypes;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -146,7 +146,7 @@ public final class ShardMap {
     }
 
     /** Returns how many placement slots a shard has. */
-    int slotCount(final int shard) {
+    public int slotCount(final int shard) {
         return slotCounts[shard];
     }
 
@@ -168,7 +168,7 @@ public final class ShardMap {
      * @param leaving holder that it replaces, or null.
      * @return the next map.
      */
-    ShardMap changing(final int shard, final Digest joining, final Digest leaving) {
+    public ShardMap changing(final int shard, final Digest joining, final Digest leaving) {
         return changed(shard, shards.get(shard).changing(version + 1, joining, leaving));
     }
 
@@ -216,7 +216,7 @@ public final class ShardMap {
      * @param size slots of both shards.
      * @return slots of the new shard.
      */
-    static int split(final byte[] slots, final int shard, final int added, final int size) {
+    public static int split(final byte[] slots, final int shard, final int added, final int size) {
         final int addedSize = size * (30 + added * 13 % 21) / 100;
         int left = addedSize;
         for (int slot = slots.length - 1; left > 0; slot--) {
@@ -233,7 +233,7 @@ public final class ShardMap {
      *
      * @throws IllegalArgumentException if a shard has more holders, or will have more after its change.
      */
-    ShardMap withCopies(final int count) {
+    public ShardMap withCopies(final int count) {
         return new ShardMap(version + 1, count, slots, slotCounts, shards);
     }
 
@@ -243,7 +243,7 @@ public final class ShardMap {
      * @param count how often the ledger was recovered, including this time.
      * @return a map with the same holders, and without changes. Its version is higher than those of all lost maps.
      */
-    ShardMap recovered(final long count) {
+    public ShardMap recovered(final long count) {
         final long next = afterRecovery(version, count);
         return new ShardMap(
                 next,
@@ -261,12 +261,12 @@ public final class ShardMap {
      * @param number in the recovered state.
      * @param count  how often the ledger was recovered, including this time.
      */
-    static long afterRecovery(final long number, final long count) {
+    public static long afterRecovery(final long number, final long count) {
         return count * RECOVERY_STEP + number % RECOVERY_STEP;
     }
 
     /** Returns whether the ledger was ever recovered. Then other nodes can have acknowledged frames that their holders lack. */
-    boolean isRecovered() {
+    public boolean isRecovered() {
         return version > RECOVERY_STEP;
     }
 
@@ -284,12 +284,12 @@ public final class ShardMap {
     }
 
     /** Returns the next map. The caller does not change the slots later. */
-    ShardMap next(final byte[] nextSlots, final List<Shard> nextShards) {
+    public ShardMap next(final byte[] nextSlots, final List<Shard> nextShards) {
         return new ShardMap(version + 1, copies, nextSlots, slotCounts(nextSlots), nextShards);
     }
 
     /** Returns whether the slots are those of an earlier map, because only holders have changed since. */
-    boolean hasSlotsOf(final ShardMap earlier) {
+    public boolean hasSlotsOf(final ShardMap earlier) {
         return slots == earlier.slots;
     }
 

@@ -1,5 +1,6 @@
 package io.venation.cam;
 
+import io.venation.cam.internal.StoreLedger;
 import io.venation.frame.LatticeFrame;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ public record ShardStatus(
         FEW_HOLDERS,
         /** The leaving node was removed from the network. */
         REMOVED,
-        /** An operator wants to remove the leaving node: see {@link StoreCommand#drain}. */
+        /** An operator wants to remove the leaving node: see {@code StoreCommand.drain}. */
         DRAINED,
         /** The leaving node does not run. */
         GONE,
@@ -110,7 +111,7 @@ public record ShardStatus(
         return fills;
     }
 
-    /** Derives the reason of a change from the rules of {@link ReceiptSharding}, the most important one first. */
+    /** Derives the reason of a change from the rules of {@code ReceiptSharding}, the most important one first. */
     private static Reason reason(
             final Shard shard,
             final Map<Digest, Long> capacities,

@@ -1,13 +1,15 @@
 package io.venation.ledger;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
+import io.venation.ledger.internal.Bytes;
+import io.venation.ledger.internal.ReplicatedStateMachine;
 import io.venation.receipt.Digest;
 import io.venation.store.FrameSource;
 import io.venation.store.LocalStore;
 import io.venation.tree.TreeCursor;
-import io.venation.tree.TreeNodeLayout;
 import io.venation.tree.TreeReader;
+import io.venation.tree.internal.TreeNodeLayout;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
@@ -55,7 +57,7 @@ public final class CertifiedMap {
      * @param store has all frames of the state, and keeps them as long as this object is used.
      * @throws io.venation.tree.TreeDamageException if a frame is missing.
      */
-    CertifiedMap(final LedgerState state, final LocalStore store) {
+    public CertifiedMap(final LedgerState state, final LocalStore store) {
         source = null;
         loaded = store;
         height = state.height();
@@ -63,12 +65,12 @@ public final class CertifiedMap {
     }
 
     /** Returns the height of the state. */
-    long height() {
+    public long height() {
         return height;
     }
 
     /** Returns the root of the map. */
-    Digest root() {
+    public Digest root() {
         return root;
     }
 

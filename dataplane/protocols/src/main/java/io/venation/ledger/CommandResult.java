@@ -1,7 +1,7 @@
 package io.venation.ledger;
 
-import io.venation.codec.ledger.CommandResultDecoder;
-import io.venation.codec.ledger.CommandResultEncoder;
+import io.venation.internal.codec.ledger.CommandResultDecoder;
+import io.venation.internal.codec.ledger.CommandResultEncoder;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param result  its result.
  */
 public record CommandResult(long client, long number, long height, int index, byte[] command, byte[] result) {
-    byte[] toBytes() {
+    public byte[] toBytes() {
         final byte[] bytes = new byte
                 [CommandResultEncoder.BLOCK_LENGTH
                         + CommandResultEncoder.commandHeaderLength()
@@ -29,7 +29,7 @@ public record CommandResult(long client, long number, long height, int index, by
     }
 
     /** Writes the bytes of {@link #toBytes} to the beginning of a buffer, and returns their number. */
-    int encode(final CommandResultEncoder encoder, final MutableDirectBuffer buffer) {
+    public int encode(final CommandResultEncoder encoder, final MutableDirectBuffer buffer) {
         return encoder.wrap(buffer, 0)
                 .client(client)
                 .number(number)

@@ -1,16 +1,16 @@
 package io.venation.ledger;
 
-import io.venation.codec.ledger.CloseDecoder;
-import io.venation.codec.ledger.CommitReceiptDecoder;
-import io.venation.codec.ledger.CommitReceiptEncoder;
-import io.venation.codec.ledger.MessageHeaderDecoder;
+import io.venation.internal.codec.ledger.CloseDecoder;
+import io.venation.internal.codec.ledger.CommitReceiptDecoder;
+import io.venation.internal.codec.ledger.CommitReceiptEncoder;
+import io.venation.internal.codec.ledger.MessageHeaderDecoder;
 import io.venation.merkle.InclusionProof;
 import io.venation.merkle.MerkleHasher;
 import io.venation.merkle.TreeHead;
 import io.venation.node.Certificate;
-import io.venation.node.NodeTypes;
+import io.venation.node.internal.NodeTypes;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -59,7 +59,7 @@ public record CommitReceipt(
     }
 
     /** Returns the hash of a frame in the Merkle tree of the log. */
-    static Digest frameLeaf(final MerkleHasher hasher, final Digest frameReceipt, final Digest commandsRoot) {
+    public static Digest frameLeaf(final MerkleHasher hasher, final Digest frameReceipt, final Digest commandsRoot) {
         final byte[] entry = new byte[2 * DIGEST_LENGTH];
         frameReceipt.write(entry, 0);
         commandsRoot.write(entry, DIGEST_LENGTH);
@@ -102,7 +102,7 @@ public record CommitReceipt(
         return firstBytes.length >= 2 && firstBytes[0] == MAGIC.charAt(0) && firstBytes[1] == MAGIC.charAt(1);
     }
 
-    /** Returns the epoch that begins with the receipt of a {@link LogCommand.Close}. Null for other commands. */
+    /** Returns the epoch that begins with the receipt of a {@code LogCommand.Close}. Null for other commands. */
     @Override
     public Epoch next() {
         if (applied.client() != 0 || applied.command().length < MessageHeaderDecoder.ENCODED_LENGTH) {

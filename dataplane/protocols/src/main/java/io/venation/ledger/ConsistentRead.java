@@ -1,5 +1,8 @@
 package io.venation.ledger;
 
+import io.venation.ledger.internal.OtherLedgers;
+import io.venation.ledger.internal.TransactionTable;
+import io.venation.ledger.internal.VectorClock;
 import io.venation.receipt.Digest;
 import java.util.HashSet;
 import java.util.List;

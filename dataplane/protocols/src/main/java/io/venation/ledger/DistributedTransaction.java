@@ -1,7 +1,8 @@
 package io.venation.ledger;
 
-import io.venation.codec.ledger.TransactionStatus;
-import io.venation.ledger.TransactionTable.Participant;
+import io.venation.internal.codec.ledger.TransactionStatus;
+import io.venation.ledger.internal.TransactionTable;
+import io.venation.ledger.internal.TransactionTable.Participant;
 import io.venation.receipt.Digest;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -12,10 +13,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Changes entries in several ledgers, or none of them. {@link TransactionMap} describes the protocol.
+ * Changes entries in several ledgers, or none of them. {@code TransactionMap} describes the protocol.
  *
  * <p>If another transaction has locked a key, the transaction tries again after a random pause. If its client stops, the ledgers end it
- * with {@link OldLocks}. The caller gets an outcome within about 20 s, even if a ledger does not answer.
+ * with {@code OldLocks}. The caller gets an outcome within about 20 s, even if a ledger does not answer.
  *
  * <p>One thread, which can be any. The outcome arrives on that of the client.
  */

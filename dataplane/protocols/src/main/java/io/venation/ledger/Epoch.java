@@ -1,10 +1,11 @@
 package io.venation.ledger;
 
-import io.venation.codec.ledger.EpochDecoder;
-import io.venation.codec.ledger.EpochEncoder;
+import io.venation.internal.codec.ledger.EpochDecoder;
+import io.venation.internal.codec.ledger.EpochEncoder;
+import io.venation.ledger.internal.Bytes;
 import io.venation.node.Certificate;
-import io.venation.node.NodeTypes;
 import io.venation.node.Statement;
+import io.venation.node.internal.NodeTypes;
 import io.venation.receipt.Digest;
 import java.util.HashSet;
 import java.util.List;
@@ -82,12 +83,12 @@ public record Epoch(long number, long attempt, List<Digest> members, Trust trust
      * Returns an epoch that begins with a {@link Recovery}. Its number is higher than that of all epochs that the old members can
      * still begin. Two members that recover the ledger at the same time get different numbers.
      */
-    static Epoch recovered(final EpochHistory history, final List<Digest> members, final RandomGenerator random) {
+    public static Epoch recovered(final EpochHistory history, final List<Digest> members, final RandomGenerator random) {
         return recovered(history, members, random.nextLong(GENERATION_LENGTH / 2), Trust.MEMBERS);
     }
 
     /** Does the same for members that do not trust each other. All that confirm the same members and state get the same number. */
-    static Epoch confirmed(final EpochHistory history, final List<Digest> members, final LedgerState state) {
+    public static Epoch confirmed(final EpochHistory history, final List<Digest> members, final LedgerState state) {
         final Digest hash = Digest.of(Bytes.concat(new Epoch(1, 0, members, Trust.NOBODY).toBytes(), state.toBytes()));
         return recovered(history, members, Math.floorMod(hash.word0(), GENERATION_LENGTH / 2), Trust.NOBODY);
     }
@@ -114,19 +115,19 @@ public record Epoch(long number, long attempt, List<Digest> members, Trust trust
     }
 
     /** Fails if no ledger can begin with this epoch. */
-    void requireFirst() {
+    public void requireFirst() {
         if (number != 1 || attempt != 0) {
             throw new IllegalArgumentException("number=" + number + " attempt=" + attempt + ": must be 1 and 0");
         }
     }
 
     /** Returns the first member. */
-    Digest founder() {
+    public Digest founder() {
         return members.getFirst();
     }
 
     /** Encodes a first epoch at the end of a message that contains its {@link #founder}. If that is the only member, this adds no bytes. */
-    byte[] appendTo(final byte... message) {
+    public byte[] appendTo(final byte... message) {
         return Bytes.concat(message, members.size() == 1 ? new byte[0] : toBytes());
     }
 
@@ -136,7 +137,7 @@ public record Epoch(long number, long attempt, List<Digest> members, Trust trust
      * @param offset length of the message before.
      * @throws IllegalArgumentException if it is no first epoch with this founder.
      */
-    static Epoch parseAppended(final Digest founder, final DirectBuffer message, final int offset) {
+    public static Epoch parseAppended(final Digest founder, final DirectBuffer message, final int offset) {
         if (offset >= message.capacity()) {
             return ofFounder(founder);
         }
@@ -156,7 +157,7 @@ public record Epoch(long number, long attempt, List<Digest> members, Trust trust
     }
 
     /** Returns how often the ledger was recovered before the epoch with this number, or with it. */
-    static long generation(final long number) {
+    public static long generation(final long number) {
         return number / GENERATION_LENGTH;
     }
 
@@ -171,17 +172,17 @@ public record Epoch(long number, long attempt, List<Digest> members, Trust trust
     }
 
     /** Returns whether a node makes the receipts of its own commands. Otherwise a member sends them. */
-    boolean makesReceipts(final Digest node) {
+    public boolean makesReceipts(final Digest node) {
         return trust == Trust.NOBODY && members.contains(node);
     }
 
     /** Returns how many members must sign the end of the epoch: one of them is honest, so the next members run. */
-    int closeCount() {
+    public int closeCount() {
         return liarLimit() + 1;
     }
 
     /** Returns whether only members have signed, and enough of them. Does not check the signatures. */
-    boolean isCertified(final Certificate certificate) {
+    public boolean isCertified(final Certificate certificate) {
         final int count = trust == Trust.MEMBERS ? members.size() / 2 + 1 : liarLimit() + 1;
         return certificate.signatures().size() >= count
                 && certificate.signatures().stream().allMatch(vote -> members.contains(vote.node()));
@@ -204,14 +205,14 @@ public record Epoch(long number, long attempt, List<Digest> members, Trust trust
      *
      * @param network id of the network.
      * @param kind    {@link Statement.Kind#CANDIDATE} or {@link Statement.Kind#CLOSE}.
-     * @param timeMs  of a {@link LogCommand.Candidate}; otherwise 0.
+     * @param timeMs  of a {@code LogCommand.Candidate}; otherwise 0.
      */
-    Statement statement(final Digest network, final Statement.Kind kind, final long timeMs) {
+    public Statement statement(final Digest network, final Statement.Kind kind, final long timeMs) {
         return new Statement(network, number, kind, new Digest(attempt, timeMs, 0, 0), Digest.of(toBytes()));
     }
 
     /** Returns whether another epoch only replaces members with a property, with others that do not have it. */
-    boolean isRepairedBy(final Epoch next, final Predicate<Digest> isLost) {
+    public boolean isRepairedBy(final Epoch next, final Predicate<Digest> isLost) {
         return next.trust == trust
                 && next.members.size() == members.size()
                 && !members.equals(next.members)

@@ -4,7 +4,7 @@ import io.venation.node.Certificate;
 import io.venation.node.Signature;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +91,7 @@ public final class EpochHistory {
     }
 
     /** Returns a history without the epochs before the current members. */
-    static EpochHistory since(
+    public static EpochHistory since(
             final Digest network,
             final Epoch members,
             final long lastRecovery,
@@ -99,7 +99,7 @@ public final class EpochHistory {
         return new EpochHistory(null, network, lastRecovery, signatures, List.of(members), List.of());
     }
 
-    static Digest network(final Epoch first, final Digest nonce) {
+    public static Digest network(final Epoch first, final Digest nonce) {
         final byte[] founding = new byte[PREFIX.length + 2 * DIGEST_LENGTH];
         System.arraycopy(PREFIX, 0, founding, 0, PREFIX.length);
         first.founder().write(founding, PREFIX.length);
@@ -157,7 +157,7 @@ public final class EpochHistory {
     }
 
     /** Returns whether a proof of this history has changed the members. */
-    boolean isChange(final EpochProof proof) {
+    public boolean isChange(final EpochProof proof) {
         return hasChanged(proofs.indexOf(proof) + 1);
     }
 
@@ -167,7 +167,7 @@ public final class EpochHistory {
     }
 
     /** Returns whether the same members must sign the states of two epochs, and equally many of them. */
-    static boolean hasSameMembers(final Epoch one, final Epoch other) {
+    public static boolean hasSameMembers(final Epoch one, final Epoch other) {
         return one.members().equals(other.members()) && one.trust() == other.trust();
     }
 
@@ -194,14 +194,14 @@ public final class EpochHistory {
     }
 
     /** Returns the number of the epoch that began with the last recovery, or 0. */
-    long lastRecovery() {
+    public long lastRecovery() {
         return recoveries.isEmpty()
                 ? earlierRecovery
                 : recoveries.getLast().next().number();
     }
 
     /** Returns the first recovery of this history that another one does not contain, or null. */
-    Recovery recoveryMissingIn(final EpochHistory other) {
+    public Recovery recoveryMissingIn(final EpochHistory other) {
         return recoveries.stream()
                 .filter(recovery -> !other.epochs.contains(recovery.next()))
                 .findFirst()
@@ -209,7 +209,7 @@ public final class EpochHistory {
     }
 
     /** Returns whether another history lacks epochs that came before a recovery in this one. */
-    boolean isBefore(final EpochHistory other, final Recovery recovery) {
+    public boolean isBefore(final EpochHistory other, final Recovery recovery) {
         final Epoch last = epochs.get(epochs.indexOf(recovery.next()) - 1);
         return other.latest().number() < last.number();
     }
@@ -218,7 +218,7 @@ public final class EpochHistory {
      * Returns whether the signer of a recovery in this history has missed a change of members. The other history must continue the epochs
      * before the recovery, and reject the recovery. A history that former members have invented does not continue these epochs.
      */
-    boolean hasMissedChange(final EpochHistory other, final Recovery recovery) {
+    public boolean hasMissedChange(final EpochHistory other, final Recovery recovery) {
         int index = epochs.indexOf(recovery.next()) - 1;
         while (index > 0 && !hasChanged(index)) {
             index--;
@@ -227,7 +227,7 @@ public final class EpochHistory {
     }
 
     /** Returns whether the ledger has lost a height of an epoch in a {@link Recovery}. */
-    boolean isLost(final long epoch, final long height) {
+    public boolean isLost(final long epoch, final long height) {
         return recoveries.stream().anyMatch(recovery -> {
             final LedgerState last = recovery.state();
             return (epoch > last.epoch() || epoch == last.epoch() && height > last.height())
@@ -286,12 +286,12 @@ public final class EpochHistory {
     }
 
     /** Returns whether all signatures of a certificate are valid, and for this network. */
-    boolean isSigned(final Certificate certificate) {
+    public boolean isSigned(final Certificate certificate) {
         return certificate.statement().network().equals(network) && signatures.test(certificate);
     }
 
     /** Returns whether the owner of a signature has signed a statement. */
-    boolean isValid(final Statement statement, final Signature signature) {
+    public boolean isValid(final Statement statement, final Signature signature) {
         return signatures.test(new Certificate(statement, List.of(new Certificate.Vote(signature.node(), signature))));
     }
 
@@ -331,7 +331,7 @@ public final class EpochHistory {
     }
 
     /** Returns this history without its latest epoch, which must have a proof. */
-    EpochHistory withoutLatest() {
+    public EpochHistory withoutLatest() {
         return first(epochs.size() - 1);
     }
 
@@ -355,12 +355,12 @@ public final class EpochHistory {
     }
 
     /** Returns the state with which the latest epoch has begun, or null if this history does not know it. */
-    LedgerState firstState() {
+    public LedgerState firstState() {
         return proofs.isEmpty() ? null : proofs.getLast().state();
     }
 
     /** Returns whether the signature and the confirmations of a recovery are valid. */
-    boolean areValid(final Recovery recovery) {
+    public boolean areValid(final Recovery recovery) {
         final LedgerState state = recovery.state();
         return isValid(Recovery.statement(network, state, recovery.next()), recovery.signature())
                 && recovery.confirmations().stream()
@@ -394,7 +394,7 @@ public final class EpochHistory {
      * Returns whether a proof begins the epoch after the latest one, or after a later one with the same members, if its signatures are
      * valid. A recovery can also replace a rival.
      */
-    boolean isNext(final EpochProof proof) {
+    public boolean isNext(final EpochProof proof) {
         final Epoch next = proof.next();
         return switch (proof) {
             case final CommitReceipt receipt ->

@@ -1,8 +1,9 @@
 package io.venation.ledger;
 
-import io.venation.codec.ledger.CommandBatchEncoder;
-import io.venation.codec.ledger.MessageHeaderEncoder;
 import io.venation.frame.LatticeFrame;
+import io.venation.internal.codec.ledger.CommandBatchEncoder;
+import io.venation.internal.codec.ledger.MessageHeaderEncoder;
+import io.venation.ledger.internal.LogCommand;
 import io.venation.seal.ResultCode;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;

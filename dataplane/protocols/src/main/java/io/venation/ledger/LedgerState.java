@@ -1,9 +1,9 @@
 package io.venation.ledger;
 
-import io.venation.codec.ledger.StateFieldsDecoder;
-import io.venation.codec.ledger.StateFieldsEncoder;
-import io.venation.node.NodeTypes;
+import io.venation.internal.codec.ledger.StateFieldsDecoder;
+import io.venation.internal.codec.ledger.StateFieldsEncoder;
 import io.venation.node.Statement;
+import io.venation.node.internal.NodeTypes;
 import io.venation.receipt.Digest;
 import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -72,13 +72,13 @@ public record LedgerState(
         return read(new StateFieldsDecoder().wrap(new UnsafeBuffer(bytes), 0));
     }
 
-    void write(final StateFieldsEncoder encoder) {
+    public void write(final StateFieldsEncoder encoder) {
         encoder.epoch(epoch).membersSince(membersSince).height(height).logTimeMs(logTimeMs);
         NodeTypes.put(encoder.logRoot(), logRoot);
         NodeTypes.put(encoder.stateRoot(), stateRoot);
     }
 
-    static LedgerState read(final StateFieldsDecoder decoder) {
+    public static LedgerState read(final StateFieldsDecoder decoder) {
         return new LedgerState(
                 decoder.epoch(),
                 decoder.membersSince(),

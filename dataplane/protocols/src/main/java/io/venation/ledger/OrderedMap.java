@@ -1,18 +1,21 @@
 package io.venation.ledger;
 
-import io.venation.codec.ledger.BooleanType;
-import io.venation.codec.ledger.MapCommandDecoder;
-import io.venation.codec.ledger.MapCommandEncoder;
-import io.venation.codec.ledger.MapCondition;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
+import io.venation.internal.codec.ledger.BooleanType;
+import io.venation.internal.codec.ledger.MapCommandDecoder;
+import io.venation.internal.codec.ledger.MapCommandEncoder;
+import io.venation.internal.codec.ledger.MapCondition;
+import io.venation.ledger.internal.Bytes;
+import io.venation.ledger.internal.MergedWrites;
+import io.venation.ledger.internal.ProvisionalWrite;
 import io.venation.receipt.Digest;
 import io.venation.store.FrameStore;
 import io.venation.tree.IndexKey;
 import io.venation.tree.TreeBatch;
-import io.venation.tree.TreeNodeLayout;
 import io.venation.tree.TreeReader;
 import io.venation.tree.TreeSalt;
 import io.venation.tree.TreeWriter;
+import io.venation.tree.internal.TreeNodeLayout;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
@@ -59,7 +62,7 @@ public final class OrderedMap implements StateMachine {
      * @param value     new value, if it does not delete the entry.
      * @param expected  current value, for {@link MapCondition#IF_VALUE}.
      */
-    record Change(MapCondition condition, boolean isDelete, byte[] key, byte[] value, byte[] expected) {}
+    public record Change(MapCondition condition, boolean isDelete, byte[] key, byte[] value, byte[] expected) {}
 
     private final boolean isShared;
     private final Predicate<byte[]> locks;
@@ -95,7 +98,7 @@ public final class OrderedMap implements StateMachine {
     }
 
     /** Creates an empty map. Commands cannot change the keys that {@code locks} accepts. */
-    OrderedMap(final FrameStore store, final boolean isShared, final Predicate<byte[]> locks) {
+    public OrderedMap(final FrameStore store, final boolean isShared, final Predicate<byte[]> locks) {
         this.isShared = isShared;
         this.locks = locks;
         writer = new TreeWriter(store, TreeSalt.OPEN);
@@ -193,7 +196,7 @@ public final class OrderedMap implements StateMachine {
     }
 
     /** Decodes a command. Returns null if it is malformed. */
-    Change decode(final DirectBuffer command) {
+    public Change decode(final DirectBuffer command) {
         try {
             decoder.wrap(command, 0, MapCommandDecoder.BLOCK_LENGTH, MapCommandDecoder.SCHEMA_VERSION);
             final MapCondition condition = decoder.condition();
@@ -211,7 +214,7 @@ public final class OrderedMap implements StateMachine {
     }
 
     /** Returns the result that a command has now: {@link #DONE} if it can change its entry. The command can be null. */
-    int check(final Change change) {
+    public int check(final Change change) {
         if (change == null
                 || change.key.length > TreeNodeLayout.MAX_KEY_LENGTH
                 || change.value.length > TreeNodeLayout.MAX_VALUE_LENGTH) {

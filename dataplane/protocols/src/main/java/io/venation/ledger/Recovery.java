@@ -1,13 +1,14 @@
 package io.venation.ledger;
 
-import io.venation.codec.ledger.ConfirmationsDecoder;
-import io.venation.codec.ledger.ConfirmationsEncoder;
-import io.venation.codec.ledger.RecoveryDecoder;
-import io.venation.codec.ledger.RecoveryEncoder;
+import io.venation.internal.codec.ledger.ConfirmationsDecoder;
+import io.venation.internal.codec.ledger.ConfirmationsEncoder;
+import io.venation.internal.codec.ledger.RecoveryDecoder;
+import io.venation.internal.codec.ledger.RecoveryEncoder;
+import io.venation.ledger.internal.Bytes;
 import io.venation.node.Certificate;
-import io.venation.node.NodeTypes;
 import io.venation.node.Signature;
 import io.venation.node.Statement;
+import io.venation.node.internal.NodeTypes;
 import io.venation.receipt.Digest;
 import java.util.Arrays;
 import java.util.List;
@@ -52,7 +53,7 @@ public record Recovery(
     }
 
     /** Creates the recovery of members that trust each other. */
-    Recovery(final LedgerState state, final Certificate certificate, final Epoch next, final Signature signature) {
+    public Recovery(final LedgerState state, final Certificate certificate, final Epoch next, final Signature signature) {
         this(state, certificate, next, signature, List.of());
     }
 
@@ -62,7 +63,7 @@ public record Recovery(
     }
 
     /** Returns what the member signs. */
-    static Statement statement(final Digest network, final LedgerState state, final Epoch next) {
+    public static Statement statement(final Digest network, final LedgerState state, final Epoch next) {
         final byte[] value =
                 Bytes.concat(next.toBytes(), state.statement(network).toBytes());
         return new Statement(
@@ -70,7 +71,7 @@ public record Recovery(
     }
 
     /** Returns what a member signs for its {@link Confirmation}. */
-    static Statement statement(final Digest network, final LedgerState state, final Epoch next, final long timeMs) {
+    public static Statement statement(final Digest network, final LedgerState state, final Epoch next, final long timeMs) {
         final Digest slot = new Digest(state.height(), timeMs, 1, 0);
         return new Statement(
                 network,
@@ -132,7 +133,7 @@ public record Recovery(
      * @return the recovery.
      * @throws IllegalArgumentException if the bytes are not a recovery.
      */
-    static Recovery parse(final byte... bytes) {
+    public static Recovery parse(final byte... bytes) {
         try {
             final RecoveryDecoder decoder = new RecoveryDecoder()
                     .wrap(new UnsafeBuffer(bytes), 0, RecoveryDecoder.BLOCK_LENGTH, RecoveryDecoder.SCHEMA_VERSION);

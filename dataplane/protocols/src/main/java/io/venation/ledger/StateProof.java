@@ -1,9 +1,9 @@
 package io.venation.ledger;
 
-import io.venation.codec.ledger.StateProofDecoder;
-import io.venation.codec.ledger.StateProofEncoder;
+import io.venation.internal.codec.ledger.StateProofDecoder;
+import io.venation.internal.codec.ledger.StateProofEncoder;
 import io.venation.node.Certificate;
-import io.venation.node.NodeTypes;
+import io.venation.node.internal.NodeTypes;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;
 import java.util.Arrays;

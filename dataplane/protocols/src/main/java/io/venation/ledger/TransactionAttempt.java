@@ -1,7 +1,9 @@
 package io.venation.ledger;
 
-import io.venation.codec.ledger.TransactionStatus;
-import io.venation.ledger.TransactionTable.Participant;
+import io.venation.internal.codec.ledger.TransactionStatus;
+import io.venation.ledger.internal.TransactionCommand;
+import io.venation.ledger.internal.TransactionPlan;
+import io.venation.ledger.internal.TransactionTable.Participant;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,9 +1,14 @@
 package io.venation.ledger;
 
-import io.venation.codec.ledger.TransactionStatus;
-import io.venation.codec.ledger.TransactionStep;
-import io.venation.ledger.TransactionTable.Participant;
-import io.venation.node.Host;
+import io.venation.internal.codec.ledger.TransactionStatus;
+import io.venation.internal.codec.ledger.TransactionStep;
+import io.venation.ledger.internal.LedgerIntroduction;
+import io.venation.ledger.internal.TransactionCommand;
+import io.venation.ledger.internal.TransactionId;
+import io.venation.ledger.internal.TransactionResult;
+import io.venation.ledger.internal.TransactionTable;
+import io.venation.ledger.internal.TransactionTable.Participant;
+import io.venation.node.internal.Host;
 import io.venation.receipt.Digest;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -20,7 +25,7 @@ import java.util.random.RandomGenerator;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Gives transactions access to ledgers. Their members must keep a {@link TransactionMap}.
+ * Gives transactions access to ledgers. Their members must keep a {@code TransactionMap}.
  *
  * <p>All work happens on the thread of its {@link Environment}. If that has a thread of its own, any thread can call the public methods.
  */
@@ -134,7 +139,7 @@ public final class TransactionClient {
      *
      * @param host provides the time, the randomness and the timers. All calls and all outcomes of the ledgers must be on its thread.
      */
-    public TransactionClient(final Host host) {
+    TransactionClient(final Host host) {
         this(host, LIFE_MS, TIMEOUT_MS);
     }
 
@@ -150,7 +155,7 @@ public final class TransactionClient {
     }
 
     /** Creates a client whose transactions have other deadlines and another timeout. */
-    TransactionClient(final Host host, final long lifeMs, final long timeoutMs) {
+    public TransactionClient(final Host host, final long lifeMs, final long timeoutMs) {
         environment = new OfHost(host);
         this.lifeMs = lifeMs;
         this.timeoutMs = timeoutMs;
@@ -170,7 +175,7 @@ public final class TransactionClient {
     /**
      * Does the same for a ledger that accepts only some others as the home of a transaction. One thread at a time can add ledgers.
      *
-     * @param homes accepts the ids of these ledgers, see {@link TransactionMap}.
+     * @param homes accepts the ids of these ledgers, see {@code TransactionMap}.
      */
     public Digest add(final Ledger ledger, final Supplier<EpochHistory> history, final Predicate<Digest> homes) {
         final Digest id = history.get().network();
@@ -204,7 +209,7 @@ public final class TransactionClient {
         ledgers.get(ledger).isRemoved = true;
     }
 
-    boolean has(final Digest ledger) {
+    public boolean has(final Digest ledger) {
         final Access access = ledgers.get(ledger);
         return access != null && !access.isRemoved;
     }
@@ -213,7 +218,7 @@ public final class TransactionClient {
         return environment.random();
     }
 
-    void after(final long delayMs, final Runnable action) {
+    public void after(final long delayMs, final Runnable action) {
         environment.after(delayMs, action);
     }
 
@@ -416,7 +421,7 @@ public final class TransactionClient {
      * @param home of the transaction.
      * @param then runs when the ledger has no lock of the transaction.
      */
-    void end(final Participant lock, final Participant home, final Runnable then) {
+    public void end(final Participant lock, final Participant home, final Runnable then) {
         decide(home, (status, receipt) -> resolve(lock, home, receipt, then));
     }
 

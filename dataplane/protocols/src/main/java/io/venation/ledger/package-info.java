@@ -8,7 +8,7 @@
  *        └── Outcome ─────┴──────────── Answer, CommitReceipt ◄───────────────┘
  * </pre>
  *
- * <p>The host provides the log: Aeron Cluster in {@code io.venation.host}, or {@link io.venation.ledger.ModelLedger} in a
+ * <p>The host provides the log: Aeron Cluster in {@code io.venation.host}, or {@code ModelLedger} in a
  * simulation. {@code io.venation.consensus} orders the commands of members that do not trust each other.
  *
  * <p>Conventions:

@@ -1,8 +1,9 @@
 package io.venation.node;
 
-import io.venation.codec.overlay.CertificateDecoder;
-import io.venation.codec.overlay.CertificateEncoder;
 import io.venation.frame.LatticeFrame;
+import io.venation.internal.codec.overlay.CertificateDecoder;
+import io.venation.internal.codec.overlay.CertificateEncoder;
+import io.venation.node.internal.NodeTypes;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,8 +1,9 @@
 package io.venation.node;
 
-import io.venation.codec.overlay.SignedStatementDecoder;
-import io.venation.codec.overlay.SignedStatementEncoder;
-import io.venation.codec.overlay.StatementKind;
+import io.venation.internal.codec.overlay.SignedStatementDecoder;
+import io.venation.internal.codec.overlay.SignedStatementEncoder;
+import io.venation.internal.codec.overlay.StatementKind;
+import io.venation.node.internal.NodeTypes;
 import io.venation.receipt.Digest;
 import java.nio.charset.StandardCharsets;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,6 +1,6 @@
 package io.venation.overlay;
 
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.node.Signature;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;
@@ -69,14 +69,14 @@ public record Member(Digest node, String address, String zone, long incarnation,
      *
      * @param node    id.
      * @param address {@code HOST:PORT} at which it listens.
-     * @return for {@link Overlay#stateOf}.
+     * @return for {@code Overlay.stateOf}.
      */
     public static Member at(final Digest node, final String address) {
         return new Member(node, address, "", 0, Signature.NONE, State.ALIVE);
     }
 
     /** Returns a removed node. No incarnation is higher than that of its description. */
-    static Member removed(final Digest node, final Digest remover, final Signature signature) {
+    public static Member removed(final Digest node, final Digest remover, final Signature signature) {
         return new Member(node, remover.toString(), "", Long.MAX_VALUE, signature, State.REMOVED);
     }
 
@@ -85,30 +85,30 @@ public record Member(Digest node, String address, String zone, long incarnation,
         return Digest.parse(address);
     }
 
-    boolean isRemoved() {
+    public boolean isRemoved() {
         return state == State.REMOVED;
     }
 
-    Member with(final State other) {
+    public Member with(final State other) {
         return new Member(node, address, zone, incarnation, signature, other);
     }
 
-    boolean isLive() {
+    public boolean isLive() {
         return state.compareTo(State.GONE) < 0;
     }
 
     /** Returns whether this description replaces another one of the same node. */
-    boolean replaces(final Member other) {
+    public boolean replaces(final Member other) {
         return other == null
                 || incarnation > other.incarnation
                 || incarnation == other.incarnation && state.compareTo(other.state) > 0;
     }
 
-    Statement statement(final Digest network) {
+    public Statement statement(final Digest network) {
         return statement(network, node, address, zone, incarnation);
     }
 
-    static Statement statement(
+    public static Statement statement(
             final Digest network, final Digest node, final String address, final String zone, final long incarnation) {
         return new Statement(
                 network,
@@ -119,7 +119,7 @@ public record Member(Digest node, String address, String zone, long incarnation,
     }
 
     /** Returns the statement of a node that removes another one. */
-    static Statement removal(final Digest network, final Digest node) {
+    public static Statement removal(final Digest network, final Digest node) {
         return new Statement(network, 0, Statement.Kind.REMOVAL, node, node);
     }
 
@@ -127,7 +127,7 @@ public record Member(Digest node, String address, String zone, long incarnation,
      * Returns a hash of everything that can change. It is 0 for a gone node, because others may have forgotten it. Two nodes
      * can have removed the same one, so the remover does not count.
      */
-    long hash() {
+    public long hash() {
         if (state == State.GONE) {
             return 0;
         }

@@ -3,6 +3,7 @@ package io.venation.cam;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.venation.cam.ShardStatus.Reason;
+import io.venation.cam.internal.StoreLedger;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;
 import java.util.Collections;

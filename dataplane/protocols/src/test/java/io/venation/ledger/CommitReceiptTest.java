@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.codec.ledger.CommitReceiptDecoder;
 import io.venation.hashing.DigestAlgorithm;
-import io.venation.merkle.CompactRange;
+import io.venation.internal.codec.ledger.CommitReceiptDecoder;
 import io.venation.merkle.InclusionProof;
 import io.venation.merkle.MerkleHasher;
-import io.venation.merkle.MerkleTree;
+import io.venation.merkle.internal.CompactRange;
+import io.venation.merkle.internal.MerkleTree;
 import io.venation.node.Certificate;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.ledger.internal.Answer;
+import io.venation.ledger.internal.LogCommand;
 import io.venation.node.Certificate;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.graph.ReachableFrames;
 import io.venation.hashing.Kernels;
+import io.venation.ledger.internal.Answer;
+import io.venation.ledger.internal.LogCommand;
+import io.venation.ledger.internal.ReplicatedStateMachine;
 import io.venation.receipt.Digest;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.RootedStore;

@@ -3,6 +3,10 @@ package io.venation.ledger;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
+import io.venation.ledger.internal.Answer;
+import io.venation.ledger.internal.LogCommand;
+import io.venation.ledger.internal.LogFrame;
+import io.venation.ledger.internal.ReplicatedStateMachine;
 import io.venation.node.Certificate;
 import io.venation.node.Signature;
 import io.venation.node.Statement;
@@ -14,15 +18,15 @@ import java.util.SplittableRandom;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /** A member with a real key, a store, and a machine with an {@link OrderedMap}. */
-final class TestMember implements AutoCloseable {
-    static final Digest NONCE = new Digest(1, 2, 3, 4);
+public final class TestMember implements AutoCloseable {
+    public static final Digest NONCE = new Digest(1, 2, 3, 4);
     private static final Digest TOKEN = new Digest(5, 6, 7, 8);
-    static final LogCommand REGISTER = new LogCommand.Register(LogCommand.Register.hash(TOKEN));
+    public static final LogCommand REGISTER = new LogCommand.Register(LogCommand.Register.hash(TOKEN));
 
-    final FrameKernels kernels = Kernels.select();
-    final LocalStore store;
-    final LogFrame frame = new LogFrame(kernels);
-    final Digest id;
+    public final FrameKernels kernels = Kernels.select();
+    public final LocalStore store;
+    public final LogFrame frame = new LogFrame(kernels);
+    public final Digest id;
     private final byte[] secretKey = new byte[Ed25519.SECRET_KEY_SIZE];
     private final byte[] publicKey = new byte[Ed25519.PUBLIC_KEY_SIZE];
     /** Id of the network whose ledger this member keeps. */
@@ -30,14 +34,14 @@ final class TestMember implements AutoCloseable {
 
     private long epoch;
 
-    OrderedMap map;
-    ReplicatedStateMachine machine;
+    public OrderedMap map;
+    public ReplicatedStateMachine machine;
 
-    TestMember(final long seed) {
+    public TestMember(final long seed) {
         this(seed, new MemoryFrameStore(Kernels.select(), DigestAlgorithm.BLAKE3));
     }
 
-    TestMember(final long seed, final LocalStore store) {
+    public TestMember(final long seed, final LocalStore store) {
         this.store = store;
         new SplittableRandom(seed).nextBytes(secretKey);
         Ed25519.generatePublicKey(secretKey, 0, publicKey, 0);
@@ -45,43 +49,43 @@ final class TestMember implements AutoCloseable {
     }
 
     /** Starts the first epoch, with this member alone. */
-    static TestMember founder() {
+    public static TestMember founder() {
         final TestMember member = new TestMember(1);
         member.found();
         return member;
     }
 
-    void found() {
+    public void found() {
         begin(history(), history().latest());
     }
 
-    EpochHistory history() {
+    public EpochHistory history() {
         return new EpochHistory(id, NONCE, Certificate::isValid);
     }
 
-    void begin(final EpochHistory history, final Epoch epoch) {
+    public void begin(final EpochHistory history, final Epoch epoch) {
         network = history.network();
         this.epoch = epoch.number();
         map = new OrderedMap(store);
         machine = new ReplicatedStateMachine(history, epoch, store, map, kernels);
     }
 
-    List<Answer> apply(final long timeMs, final LogCommand command) {
+    public List<Answer> apply(final long timeMs, final LogCommand command) {
         final int length = frame.seal(command);
         return machine.apply(timeMs, frame.entry(), 0, length);
     }
 
-    Answer answer(final long timeMs, final LogCommand command) {
+    public Answer answer(final long timeMs, final LogCommand command) {
         return apply(timeMs, command).getFirst();
     }
 
     /** Applies commands without receipts, and returns the first answer. */
-    Answer answer(
+    public Answer answer(
             final long timeMs, final long client, final long first, final long answered, final byte[]... commands) {
         return answer(timeMs, batch(client, first, answered, false, commands));
     }
 
-    static LogCommand batch(
+    public static LogCommand batch(
             final long client,
             final long first,
             final long answered,
@@ -98,19 +102,19 @@ final class TestMember implements AutoCloseable {
     }
 
     /** Returns a signed command that plans the next epoch. */
-    LogCommand candidate(final long attempt, final Digest... members) {
+    public LogCommand candidate(final long attempt, final Digest... members) {
         final Epoch next = new Epoch(epoch + 1, attempt, List.of(members));
         return new LogCommand.Candidate(next, 0, sign(next, Statement.Kind.CANDIDATE));
     }
 
     /** Returns a signed command that ends the epoch. */
-    LogCommand close(final long attempt, final Digest... members) {
+    public LogCommand close(final long attempt, final Digest... members) {
         return new LogCommand.Close(
                 attempt, sign(new Epoch(epoch + 1, attempt, List.of(members)), Statement.Kind.CLOSE));
     }
 
     /** Ends the epoch, and begins the next one with another member or this one. Both use the same store. */
-    EpochHistory handOver(final EpochHistory history, final TestMember next) {
+    public EpochHistory handOver(final EpochHistory history, final TestMember next) {
         answer(0, candidate(1, next.id));
         answer(0, close(1, next.id));
         final EpochHistory later = history.with(certify(network).getLast());
@@ -123,7 +127,7 @@ final class TestMember implements AutoCloseable {
         return sign(next.statement(network, kind, 0)).signature();
     }
 
-    Certificate.Vote sign(final Statement statement) {
+    public Certificate.Vote sign(final Statement statement) {
         final byte[] signature = new byte[Ed25519.SIGNATURE_SIZE];
         final byte[] signed = statement.toBytes();
         Ed25519.sign(secretKey, 0, signed, 0, signed.length, signature, 0);
@@ -132,7 +136,7 @@ final class TestMember implements AutoCloseable {
     }
 
     /** Signs the latest state of this member, and returns the receipts. */
-    List<CommitReceipt> certify(final Digest network) {
+    public List<CommitReceipt> certify(final Digest network) {
         final Statement statement = machine.state().statement(network);
         return machine.certify(machine.state(), new Certificate(statement, List.of(sign(statement))));
     }

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.codec.overlay.BodyDecoder;
-import io.venation.codec.overlay.MessageHeaderDecoder;
-import io.venation.codec.overlay.MessageHeaderEncoder;
-import io.venation.overlay.OverlayMessage.Body;
+import io.venation.internal.codec.overlay.BodyDecoder;
+import io.venation.internal.codec.overlay.MessageHeaderDecoder;
+import io.venation.internal.codec.overlay.MessageHeaderEncoder;
+import io.venation.overlay.internal.OverlayCodec;
+import io.venation.overlay.internal.OverlayMessage.Body;
+import io.venation.overlay.internal.OverlayMessages;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +59,7 @@ final class OverlaySchemaTest {
         assertTrue(schema.contains(FIELD));
         final InputSource source = new InputSource(new StringReader(schema.replace(FIELD, NEWER_FIELD)
                 .replace(" version=\"1\"\n", " version=\"2\"\n")
-                .replace("io.venation.codec.overlay", "newer")));
+                .replace("io.venation.internal.codec.overlay", "newer")));
         source.setSystemId(file.toUri().toString());
         final StringWriterOutputManager output = new StringWriterOutputManager();
         output.setPackageName("newer");

@@ -1,5 +1,6 @@
 package io.venation.file;
 
+import io.venation.file.internal.RawPath;
 import io.venation.file.internal.source.PathPattern;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,10 +2,12 @@ package io.venation.file;
 
 import io.venation.file.internal.CopiedModes;
 import io.venation.file.internal.Failures;
+import io.venation.file.internal.source.FileTreeWalk;
+import io.venation.file.internal.source.LiveFile;
 import io.venation.object.ByteName;
 import io.venation.object.DirectoryEntry;
-import io.venation.object.DirectoryWriter;
 import io.venation.object.ObjectWriter;
+import io.venation.object.internal.DirectoryWriter;
 import io.venation.receipt.Digest;
 import io.venation.store.FrameSink;
 import java.io.IOException;
@@ -100,7 +102,7 @@ public final class FileTreeImporter {
     /**
      * Stores a file or a file tree.
      *
-     * @param source result of {@link SourcePaths#existing}.
+     * @param source result of {@code SourcePaths.existing}.
      * @return the result.
      * @throws FileTreeException for a FIFO, socket or device, for an entry that cannot be read, and for a file that changes
      *     while it is read.
@@ -112,7 +114,7 @@ public final class FileTreeImporter {
     /**
      * Stores the selected entries of a source.
      *
-     * @param source  result of {@link SourcePaths#existing}.
+     * @param source  result of {@code SourcePaths.existing}.
      * @param options select the entries.
      * @param omitted receives the entries that the result lacks.
      * @return the result.

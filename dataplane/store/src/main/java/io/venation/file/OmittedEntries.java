@@ -1,7 +1,7 @@
 package io.venation.file;
 
 import io.venation.file.internal.Failures;
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;

@@ -1,9 +1,10 @@
 package io.venation.graph;
 
+import io.venation.graph.internal.FrameReference;
 import io.venation.object.FrameFault;
 import io.venation.receipt.Digest;
 
-/** Receives the results of a {@link FrameWalk} or a {@link RootWalk}. Addresses are valid until the method returns. */
+/** Receives the results of a {@code FrameWalk} or a {@code RootWalk}. Addresses are valid until the method returns. */
 public interface NodeVisitor {
     /**
      * Receives each reference to a node.

@@ -1,5 +1,7 @@
 package io.venation.graph;
 
+import io.venation.graph.internal.FrameReference;
+import io.venation.graph.internal.FrameWalk;
 import io.venation.object.FrameFault;
 import io.venation.object.ObjectFault;
 import io.venation.receipt.Digest;

@@ -1,17 +1,17 @@
 package io.venation.graph;
 
-import io.venation.frame.OffHeap;
-import io.venation.object.ObjectLayout;
-import io.venation.object.ObjectNodes;
+import io.venation.frame.internal.OffHeap;
 import io.venation.object.ReferenceKind;
-import io.venation.tree.TreeNodeLayout;
-import io.venation.tree.TreeNodes;
+import io.venation.object.internal.ObjectLayout;
+import io.venation.object.internal.ObjectNodes;
+import io.venation.tree.internal.TreeNodeLayout;
+import io.venation.tree.internal.TreeNodes;
 
 /** The kinds of roots. */
 public enum RootKind {
     /** A file, written by {@link io.venation.object.ObjectWriter}. */
     FILE(ReferenceKind.FILE, ObjectLayout.LENGTH_OFFSET),
-    /** A directory, written by {@link io.venation.object.DirectoryWriter}. */
+    /** A directory, written by {@link io.venation.object.internal.DirectoryWriter}. */
     DIRECTORY(ReferenceKind.DIRECTORY, ObjectLayout.LENGTH_OFFSET),
     /** An ordered map, written by {@link io.venation.tree.TreeWriter}. */
     TREE(ReferenceKind.TREE, TreeNodeLayout.ENTRY_COUNT_OFFSET),

@@ -1,5 +1,5 @@
 /**
- * Follows the references between frames, from roots down. {@link io.venation.graph.FrameWalk} is the one traversal:
+ * Follows the references between frames, from roots down. {@link io.venation.graph.internal.FrameWalk} is the one traversal:
  *
  * <pre>
  *   FrameWalk ◄── RootWalk          checks everything below a root, chunks included
@@ -8,6 +8,6 @@
  *             ◄── StoredSource      sends a root (module transport-aeron)
  * </pre>
  *
- * <p>Only {@link io.venation.graph.NodeKinds} knows the references of all kinds of nodes.
+ * <p>Only {@link io.venation.graph.internal.NodeKinds} knows the references of all kinds of nodes.
  */
 package io.venation.graph;

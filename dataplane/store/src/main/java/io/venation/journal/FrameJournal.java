@@ -1,28 +1,37 @@
 package io.venation.journal;
 
-import io.venation.frame.OwnerThread;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.OwnerThread;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.ChainPosition;
-import io.venation.journal.internal.Epoch;
+import io.venation.journal.internal.ControlFile;
 import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.JournalDirectory;
+import io.venation.journal.internal.JournalFork;
+import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.JournalLock;
+import io.venation.journal.internal.JournalSegment;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Refusals;
-import io.venation.journal.internal.Role;
+import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.SegmentFormat;
+import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamContent;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.journal.internal.state.JournalHistory;
 import io.venation.journal.internal.state.StateFiles;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptChain;
-import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
+import io.venation.receipt.internal.ReceiptChain;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.seal.ResultCode;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
-import io.venation.store.StoreLock;
+import io.venation.store.internal.StoreFiles;
+import io.venation.store.internal.StoreLock;
 import io.venation.store.internal.SystemError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -342,7 +351,7 @@ public final class FrameJournal implements AutoCloseable {
         final boolean hasOwn = next == 0 || Files.exists(SegmentFiles.path(directory, own));
         final long first = hasOwn ? own : control.header().segmentOf(next - 1); // the last segment can be full
         if (Files.exists(SegmentFiles.path(directory, first))) {
-            final Segment segment = Segment.openToWrite(directory, control.file, first);
+            final JournalSegment segment = JournalSegment.openToWrite(directory, control.file, first);
             segments.resume(segment);
             segment.truncate(next);
             // the last writer may have failed to force them
@@ -359,17 +368,17 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     /** Returns an epoch that begins at the end of this journal. All frames must be durable. */
-    public Epoch nextEpoch(final UUID id, final Epoch.Cause cause) throws IOException {
+    public StreamEpoch nextEpoch(final UUID id, final StreamEpoch.Cause cause) throws IOException {
         return epochs().next(id, cause);
     }
 
     /** Makes this site the original of a new epoch, durably. If durable frames are missing, it records a fork. */
-    public void lead(final Epoch epoch) throws IOException {
+    void lead(final StreamEpoch epoch) throws IOException {
         lead(epoch, _ -> {});
     }
 
     /** Does the same, and makes a further change in the same write of the state. */
-    public void lead(final Epoch epoch, final Consumer<SiteState> change) throws IOException {
+    public void lead(final StreamEpoch epoch, final Consumer<SiteState> change) throws IOException {
         control.peers.resetBeyond(0); // the entries show what the sites have reported to another original
         enter(control.state().lineage.with(epoch), false, change);
     }
@@ -492,7 +501,7 @@ public final class FrameJournal implements AutoCloseable {
     public void becomeCopy() {
         try {
             if (!control.isCopy()) {
-                control.keeper.update(state -> state.apply(new Role.Follow()), files);
+                control.keeper.update(state -> state.apply(new SiteRole.Follow()), files);
             }
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
@@ -575,7 +584,7 @@ public final class FrameJournal implements AutoCloseable {
         if (segments.last() == null || next == segments.last().limit) {
             beginSegment();
         }
-        final Segment segment = segments.last();
+        final JournalSegment segment = segments.last();
         final int length = (int) Math.min(JournalReader.BATCH_LIMIT, Math.min(count, segment.limit - next));
         if (content == StreamContent.MESSAGES) {
             segments.allowBlocks(address, stride, length);

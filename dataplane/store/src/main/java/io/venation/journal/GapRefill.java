@@ -1,16 +1,19 @@
 package io.venation.journal;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.GapMarker;
+import io.venation.journal.internal.LazyMemory;
+import io.venation.journal.internal.SavedTail;
+import io.venation.journal.internal.StreamContent;
 import io.venation.message.internal.BlockLayout;
 import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.NoteLayout;
 import io.venation.message.internal.StreamEnd;
-import io.venation.seal.FrameSealer;
+import io.venation.seal.internal.FrameSealer;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -3,11 +3,17 @@ package io.venation.journal;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.journal.internal.ChainPosition;
+import io.venation.journal.internal.ControlFile;
 import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.JournalLock;
 import io.venation.journal.internal.JournalView;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.Refusals;
+import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.Timing;
 import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlMap;
@@ -17,7 +23,7 @@ import io.venation.journal.internal.state.StateKeeper;
 import io.venation.nativehash.internal.Futex;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -57,8 +63,8 @@ public final class JournalControl implements JournalView, AutoCloseable {
         }
     }
 
-    final ControlFile file;
-    final ControlMap hints;
+    public final ControlFile file;
+    public final ControlMap hints;
     final StateKeeper keeper;
     final PeerTable peers;
     private long hiddenFrom = NOT_DAMAGED;
@@ -274,7 +280,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
     }
 
     /**
-     * Returns the generation of the last {@link JournalFork}. It rises before a rewind removes a frame. So compare it after a read.
+     * Returns the generation of the last {@code JournalFork}. It rises before a rewind removes a frame. So compare it after a read.
      *
      * @return 0 if the journal was never rewound.
      */

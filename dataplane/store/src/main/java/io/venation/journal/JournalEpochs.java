@@ -2,14 +2,19 @@ package io.venation.journal;
 
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.ChainPosition;
-import io.venation.journal.internal.Epoch;
+import io.venation.journal.internal.JournalFork;
+import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.Lineage;
-import io.venation.journal.internal.Role;
+import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamContent;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.state.JournalHistory;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -37,8 +42,8 @@ final class JournalEpochs {
     }
 
     /** See {@link FrameJournal#nextEpoch}. */
-    Epoch next(final UUID id, final Epoch.Cause cause) throws IOException {
-        if (cause == Epoch.Cause.TAKE_OVER
+    StreamEpoch next(final UUID id, final StreamEpoch.Cause cause) throws IOException {
+        if (cause == StreamEpoch.Cause.TAKE_OVER
                 && (control.content() == StreamContent.MESSAGES || !control.isContentDecided())) {
             requireLastFrame();
         }
@@ -77,9 +82,9 @@ final class JournalEpochs {
                 beginChain(first, head);
             }
         }
-        final Epoch epoch = control.state()
+        final StreamEpoch epoch = control.state()
                 .epoch()
-                .next(newId(nowMs), new ChainPosition(first, head), Long.MAX_VALUE, Epoch.Cause.GAP);
+                .next(newId(nowMs), new ChainPosition(first, head), Long.MAX_VALUE, StreamEpoch.Cause.GAP);
         return control.state().lineage.with(epoch);
     }
 
@@ -99,7 +104,7 @@ final class JournalEpochs {
             throws IOException {
         final SiteState before = control.state();
         final boolean replacesMissing = control.written() < before.end.sequence()
-                && before.lineage.fork(lineage, Epoch::sequence) < before.end.sequence();
+                && before.lineage.fork(lineage, StreamEpoch::sequence) < before.end.sequence();
         final JournalFork fork = replacesMissing
                 ? new JournalRewind(directory, control, kernels, files)
                         .atEnd(lineage.last().id())
@@ -115,7 +120,7 @@ final class JournalEpochs {
                                         ? null
                                         : fork.entry(control.hints.durable.get().chainHead()));
                     } else if (isCopy) {
-                        state.apply(new Role.Follow());
+                        state.apply(new SiteRole.Follow());
                     }
                     change.accept(state);
                 },

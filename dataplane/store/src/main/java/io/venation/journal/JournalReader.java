@@ -1,14 +1,21 @@
 package io.venation.journal;
 
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.ChainPosition;
+import io.venation.journal.internal.JournalGap;
+import io.venation.journal.internal.JournalSegment;
+import io.venation.journal.internal.LazyMemory;
+import io.venation.journal.internal.MemoryRanges;
+import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.UnprovenReceipts;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptChain;
-import io.venation.receipt.ReceiptIds;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptChain;
+import io.venation.receipt.internal.ReceiptIds;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,11 +44,11 @@ public final class JournalReader implements AutoCloseable {
     private final ReceiptChain chain;
     private final FrameVerifier verifier;
 
-    /** Frames that replace those in the files, until a {@link JournalRepair} has proven them. */
+    /** Frames that replace those in the files, until a {@code JournalRepair} has proven them. */
     private final UnprovenReceipts unproven;
 
     /** The open segment, or null. */
-    private Segment segment;
+    private JournalSegment segment;
     /** The value of {@link ControlMap#fileChanges} for which the segment and the chain are valid. */
     private long fileChanges;
     /** Whether {@link #chain} contains the head before the frame {@code chain.length()}. */
@@ -58,7 +65,7 @@ public final class JournalReader implements AutoCloseable {
         this(directory, control, kernels, new UnprovenReceipts());
     }
 
-    JournalReader(
+    public JournalReader(
             final Path directory,
             final JournalControl control,
             final FrameKernels kernels,
@@ -122,7 +129,7 @@ public final class JournalReader implements AutoCloseable {
     }
 
     /** Returns the first missing or damaged frame of a range, or a sequence ≥ {@code end} if there is none. */
-    long validEnd(final long from, final long end) throws IOException {
+    public long validEnd(final long from, final long end) throws IOException {
         long next = from;
         for (int count = read(next, end); count > 0; count = read(next, end)) {
             final long good = verifier.verify(address(), SealedFrameLayout.LENGTH, count, next, true);
@@ -253,7 +260,7 @@ public final class JournalReader implements AutoCloseable {
         }
         closeSegment();
         try {
-            segment = Segment.openToRead(directory, control.file, firstSequence);
+            segment = JournalSegment.openToRead(directory, control.file, firstSequence);
         } catch (final NoSuchFileException e) {
             return false;
         }
@@ -269,7 +276,7 @@ public final class JournalReader implements AutoCloseable {
     }
 
     /** Reads everything again, because a repair or a rewind has changed or replaced files. */
-    void reopen() {
+    public void reopen() {
         closeSegment();
         hasChain = false;
     }
@@ -321,13 +328,13 @@ public final class JournalReader implements AutoCloseable {
      * Computes the chain head before a frame from the receipts since the start of a segment. Returns null if one of them is
      * missing.
      */
-    Digest chainHead(final long firstSequence, final long sequence) throws IOException {
+    public Digest chainHead(final long firstSequence, final long sequence) throws IOException {
         hasChain = begin(firstSequence) && advance(sequence);
         return hasChain ? Digest.read(chain.head(), 0) : null;
     }
 
     /** Does the same from a position whose chain head is known. */
-    Digest chainHead(final ChainPosition start, final long sequence) throws IOException {
+    public Digest chainHead(final ChainPosition start, final long sequence) throws IOException {
         chain.reset(start.sequence(), start.chainHead());
         hasChain = advance(sequence);
         return hasChain ? Digest.read(chain.head(), 0) : null;

@@ -1,14 +1,20 @@
 package io.venation.journal;
 
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.ChainPosition;
+import io.venation.journal.internal.JournalFork;
+import io.venation.journal.internal.JournalGap;
+import io.venation.journal.internal.JournalSegment;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.SavedTail;
+import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.state.JournalHistory;
 import io.venation.message.internal.MessageLayout;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import io.venation.store.internal.SystemError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -186,7 +192,7 @@ final class JournalRewind {
         SegmentFiles.delete(directory, SegmentFiles.HEADS_PREFIX, first + 1, Long.MAX_VALUE);
         JournalGap.delete(directory, fork, Long.MAX_VALUE);
         if (Files.exists(SegmentFiles.path(directory, first))) {
-            try (Segment segment = Segment.openToWrite(directory, control.file, first)) {
+            try (JournalSegment segment = JournalSegment.openToWrite(directory, control.file, first)) {
                 segment.truncate(fork);
                 segment.force(files);
             }

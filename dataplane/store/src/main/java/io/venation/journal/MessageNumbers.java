@@ -1,8 +1,9 @@
 package io.venation.journal;
 
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
+import io.venation.journal.internal.StreamContent;
 import io.venation.message.internal.MessageLayout;
 import io.venation.seal.FrameVerifier;
 import java.io.IOException;

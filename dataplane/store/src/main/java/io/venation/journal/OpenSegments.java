@@ -1,13 +1,17 @@
 package io.venation.journal;
 
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
+import io.venation.journal.internal.JournalSegment;
+import io.venation.journal.internal.SegmentFormat;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.Timing;
+import io.venation.journal.internal.ZeroedSpace;
 import io.venation.message.internal.MessageLayout;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,23 +49,23 @@ final class OpenSegments implements AutoCloseable {
     private final List<Pending> pending = new CopyOnWriteArrayList<>();
 
     /** The last segment whose final name is durable, or null if none is open. Guarded by the lock. */
-    private Segment published;
+    private JournalSegment published;
 
-    private Segment last;
+    private JournalSegment last;
     /** The last segment that is known to have format 3, or null. */
-    private Segment withBlocks;
+    private JournalSegment withBlocks;
     /** Whether the last force has failed. The system may then have dropped the written pages. */
     private volatile boolean hasFailed;
 
     /** An open segment that has lost its name or its end, or null. Only the next writer can continue then. */
-    private volatile Segment displaced;
+    private volatile JournalSegment displaced;
 
     // guarded by the lock
     private final ZeroedSpace space = new ZeroedSpace();
     /** Bytes of the payloads in {@link #published} at its last force. */
     private long forcedBytes;
 
-    private record Pending(Segment segment, SegmentHeader header) {}
+    private record Pending(JournalSegment segment, SegmentHeader header) {}
 
     OpenSegments(final Path directory, final JournalControl control, final StoreFiles files) {
         this.directory = directory;
@@ -70,12 +74,12 @@ final class OpenSegments implements AutoCloseable {
     }
 
     /** Returns the segment of the last frame, or null if none is open. Only the appending thread. */
-    Segment last() {
+    JournalSegment last() {
         return last;
     }
 
     /** Takes over a segment that has its final name. No other one may be open. */
-    void resume(final Segment segment) {
+    void resume(final JournalSegment segment) {
         lock.lock();
         try {
             published = segment;
@@ -90,13 +94,13 @@ final class OpenSegments implements AutoCloseable {
     void begin(final SegmentHeader header) throws IOException {
         if (last == null || control.file.format() == SegmentFormat.PADDED_BYTES) {
             finish();
-            resume(Segment.create(directory, control.file, header, files));
+            resume(JournalSegment.create(directory, control.file, header, files));
             return;
         }
         if (mustWait()) {
             catchUp();
         }
-        last = Segment.createPending(directory, control.file, header);
+        last = JournalSegment.createPending(directory, control.file, header);
         pending.add(new Pending(last, header));
     }
 
@@ -165,7 +169,7 @@ final class OpenSegments implements AutoCloseable {
                 return 0;
             }
             final boolean isPending = durable == published.limit;
-            final Segment segment = isPending ? pending.getFirst().segment : published;
+            final JournalSegment segment = isPending ? pending.getFirst().segment : published;
             if (end > segment.limit) {
                 end = segment.limit;
                 pending.get(isPending ? 1 : 0).header.chainHead().write(forcedHead, 0);
@@ -178,7 +182,7 @@ final class OpenSegments implements AutoCloseable {
         }
     }
 
-    private void force(final Segment segment, final long from, final long end) throws IOException {
+    private void force(final JournalSegment segment, final long from, final long end) throws IOException {
         boolean isDurable = false;
         try {
             if (hasFailed && displaced == null) {
@@ -206,7 +210,7 @@ final class OpenSegments implements AutoCloseable {
         }
     }
 
-    private void requireInPlace(final Segment segment, final long from, final long end) throws IOException {
+    private void requireInPlace(final JournalSegment segment, final long from, final long end) throws IOException {
         if (displaced != null) {
             throw displaced.displacement(); // a new one, because no exception can suppress itself
         }
@@ -261,7 +265,7 @@ final class OpenSegments implements AutoCloseable {
         return displaced == null && !control.keeper.isOvertaken();
     }
 
-    private void trim(final Segment segment) throws IOException {
+    private void trim(final JournalSegment segment) throws IOException {
         if (isOwn()) {
             segment.trim();
         }
@@ -284,7 +288,7 @@ final class OpenSegments implements AutoCloseable {
     }
 
     /** If the system has evicted the pages of a failed force, the rewrite copies the old content of the disk. So this method verifies it. */
-    private void rewrite(final Segment segment, final long from, final long end) throws IOException {
+    private void rewrite(final JournalSegment segment, final long from, final long end) throws IOException {
         if (segment != published) {
             segment.writeHeader(pending.getFirst().header, control.file.format());
         }
@@ -305,7 +309,7 @@ final class OpenSegments implements AutoCloseable {
         final boolean hasEmpty = !pending.isEmpty(); // a full disk has refused its first frame
         close();
         if (hasEmpty) {
-            Segment.deletePending(directory, control.file);
+            JournalSegment.deletePending(directory, control.file);
         }
     }
 

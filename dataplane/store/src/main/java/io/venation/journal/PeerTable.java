@@ -1,7 +1,8 @@
 package io.venation.journal;
 
-import io.venation.codec.journal.PeerEntryEncoder;
+import io.venation.internal.codec.journal.PeerEntryEncoder;
 import io.venation.journal.internal.JournalView;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.control.ControlMap;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,10 @@
 package io.venation.journal;
 
+import io.venation.journal.internal.JournalGap;
+import io.venation.journal.internal.PaddedSegment;
+import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.SegmentFormat;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.journal.internal.control.RetentionClock;

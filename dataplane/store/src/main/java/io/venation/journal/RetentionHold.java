@@ -1,7 +1,8 @@
 package io.venation.journal;
 
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.Consumers;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.SiteState;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,10 +1,12 @@
 package io.venation.journal;
 
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.ReadPosition;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamContent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,12 +2,20 @@ package io.venation.journal;
 
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.ChainPosition;
+import io.venation.journal.internal.ControlFile;
+import io.venation.journal.internal.JournalGap;
+import io.venation.journal.internal.JournalSegment;
+import io.venation.journal.internal.SavedTail;
+import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.SegmentFormat;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.state.JournalHistory;
 import io.venation.journal.internal.state.StateFiles;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -135,7 +143,7 @@ final class TailRecovery {
 
     /** Returns the position at which a writer continues, and removes the later files. The caller must cut off the data after it. */
     ChainPosition continueAt(final long next, final ChainPosition known) throws IOException {
-        Segment.deletePending(directory, control.file); // first, so that their headers give no chain head
+        JournalSegment.deletePending(directory, control.file); // first, so that their headers give no chain head
         try (JournalReader reader = new JournalReader(directory, control, kernels)) {
             final Digest chainHead =
                     followsDamage(reader, known, next) ? reader.chainHead(known, next) : chainHead(reader, known, next);
@@ -203,8 +211,8 @@ final class TailRecovery {
         if (computed != null && !computed.equals(header.chainHead()) && reader.validEnd(first, end) == end) {
             return false;
         }
-        try (Segment full = Segment.openToWrite(directory, control.file, first);
-                Segment next = Segment.openPending(directory, control.file, end)) {
+        try (JournalSegment full = JournalSegment.openToWrite(directory, control.file, first);
+                JournalSegment next = JournalSegment.openPending(directory, control.file, end)) {
             full.rewrite(Math.clamp(durable, first, end), end); // the last writer may have failed to force them
             full.force(files);
             next.writeHeader(header, control.file.format());
@@ -259,7 +267,7 @@ final class TailRecovery {
     /** Returns the end of the complete frames in the last segment. Verifies those that may not be durable. */
     private long segmentEnd(final JournalReader reader, final long first, final long durable) throws IOException {
         final long end;
-        try (Segment segment = Segment.openToRead(directory, control.file, first)) {
+        try (JournalSegment segment = JournalSegment.openToRead(directory, control.file, first)) {
             end = segment.end();
         }
         return reader.validEnd(Math.min(end, Math.max(first, durable)), end);

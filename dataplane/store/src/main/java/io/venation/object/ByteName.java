@@ -1,6 +1,7 @@
 package io.venation.object;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
+import io.venation.object.internal.ObjectLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

@@ -1,5 +1,6 @@
 package io.venation.object;
 
+import io.venation.object.internal.ObjectLayout;
 import io.venation.receipt.Digest;
 import java.time.Instant;
 import java.util.Objects;

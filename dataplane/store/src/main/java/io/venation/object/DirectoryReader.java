@@ -1,19 +1,22 @@
 package io.venation.object;
 
-import static io.venation.object.ObjectLayout.BODY_OFFSET;
-import static io.venation.object.ObjectLayout.ENTRY_KIND_OFFSET;
-import static io.venation.object.ObjectLayout.ENTRY_LENGTH_OFFSET;
-import static io.venation.object.ObjectLayout.ENTRY_NAME_LENGTH_OFFSET;
-import static io.venation.object.ObjectLayout.ENTRY_NAME_OFFSET;
-import static io.venation.object.ObjectLayout.ENTRY_NANOS_OFFSET;
-import static io.venation.object.ObjectLayout.ENTRY_SECONDS_OFFSET;
-import static io.venation.object.ObjectLayout.KIND_DIRECTORY;
-import static io.venation.object.ObjectLayout.KIND_FILE;
-import static io.venation.object.ObjectLayout.KIND_TREE;
+import static io.venation.object.internal.ObjectLayout.BODY_OFFSET;
+import static io.venation.object.internal.ObjectLayout.ENTRY_KIND_OFFSET;
+import static io.venation.object.internal.ObjectLayout.ENTRY_LENGTH_OFFSET;
+import static io.venation.object.internal.ObjectLayout.ENTRY_NAME_LENGTH_OFFSET;
+import static io.venation.object.internal.ObjectLayout.ENTRY_NAME_OFFSET;
+import static io.venation.object.internal.ObjectLayout.ENTRY_NANOS_OFFSET;
+import static io.venation.object.internal.ObjectLayout.ENTRY_SECONDS_OFFSET;
+import static io.venation.object.internal.ObjectLayout.KIND_DIRECTORY;
+import static io.venation.object.internal.ObjectLayout.KIND_FILE;
+import static io.venation.object.internal.ObjectLayout.KIND_TREE;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
+import io.venation.object.internal.EntryAttributes;
+import io.venation.object.internal.FrameLoader;
+import io.venation.object.internal.ObjectLayout;
 import io.venation.receipt.Digest;
 import io.venation.store.FrameSource;
 import java.lang.ref.Reference;
@@ -113,7 +116,7 @@ public final class DirectoryReader {
     /**
      * Finds an entry by its name.
      *
-     * <p>If the nodes of the directory are not in order, the search may miss the entry. {@link DirectoryWriter} never
+     * <p>If the nodes of the directory are not in order, the search may miss the entry. {@code DirectoryWriter} never
      * writes such a directory.
      *
      * @param name name of the entry.

@@ -1,11 +1,14 @@
 package io.venation.object;
 
-import static io.venation.object.ObjectLayout.DIGEST_LENGTH;
-import static io.venation.object.ObjectLayout.MAX_LEVEL;
-import static io.venation.object.ObjectLayout.REFERENCE_LENGTH;
+import static io.venation.object.internal.ObjectLayout.DIGEST_LENGTH;
+import static io.venation.object.internal.ObjectLayout.MAX_LEVEL;
+import static io.venation.object.internal.ObjectLayout.REFERENCE_LENGTH;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
+import io.venation.object.internal.FrameLoader;
+import io.venation.object.internal.ObjectLayout;
+import io.venation.object.internal.ObjectNodes;
 import io.venation.receipt.Digest;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

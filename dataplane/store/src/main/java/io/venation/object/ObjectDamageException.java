@@ -12,7 +12,7 @@ public final class ObjectDamageException extends RuntimeException {
     private final ObjectFault fault;
     private final transient Digest digest;
 
-    ObjectDamageException(final ObjectFault fault, final Digest digest) {
+    public ObjectDamageException(final ObjectFault fault, final Digest digest) {
         super("frame " + digest + ": " + fault.sentence());
         this.fault = fault;
         this.digest = digest;

@@ -1,12 +1,14 @@
 package io.venation.object;
 
-import static io.venation.object.ObjectLayout.BODY_OFFSET;
-import static io.venation.object.ObjectLayout.REFERENCE_LENGTH;
+import static io.venation.object.internal.ObjectLayout.BODY_OFFSET;
+import static io.venation.object.internal.ObjectLayout.REFERENCE_LENGTH;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
+import io.venation.object.internal.FrameLoader;
+import io.venation.object.internal.ObjectLayout;
 import io.venation.receipt.Digest;
 import io.venation.store.FrameSource;
 import java.io.IOException;

@@ -1,12 +1,15 @@
 package io.venation.object;
 
-import static io.venation.object.ObjectLayout.BODY_OFFSET;
-import static io.venation.object.ObjectLayout.DIGEST_LENGTH;
-import static io.venation.object.ObjectLayout.FILE_MAGIC;
-import static io.venation.object.ObjectLayout.MAX_BODY_LENGTH;
+import static io.venation.object.internal.ObjectLayout.BODY_OFFSET;
+import static io.venation.object.internal.ObjectLayout.DIGEST_LENGTH;
+import static io.venation.object.internal.ObjectLayout.FILE_MAGIC;
+import static io.venation.object.internal.ObjectLayout.MAX_BODY_LENGTH;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
+import io.venation.object.internal.ContentChunker;
+import io.venation.object.internal.NodeStack;
+import io.venation.object.internal.ObjectLayout;
 import io.venation.receipt.Digest;
 import io.venation.store.FrameSink;
 import java.io.IOException;

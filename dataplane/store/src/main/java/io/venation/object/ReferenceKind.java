@@ -1,5 +1,7 @@
 package io.venation.object;
 
+import io.venation.object.internal.ObjectLayout;
+
 /** Says what the target of a reference is. The frame itself does not say it. */
 public enum ReferenceKind {
     /** Bytes of a file. The frame can contain any bytes. */

@@ -30,7 +30,7 @@
  * name, mode and time of a directory are in the entry that refers to it, not in the directory itself.
  *
  * <p><b>Every field of a frame is checked before it is used</b>: counts, sums of lengths, levels, the order and form of
- * names. {@link io.venation.object.ObjectFault} names the faults. {@link io.venation.object.ObjectLayout#MAX_LEVEL}
+ * names. {@link io.venation.object.ObjectFault} names the faults. {@link io.venation.object.internal.ObjectLayout#MAX_LEVEL}
  * limits the depth. Nothing limits the expanded size, because many parents can refer to the same child. Check the
  * length of an object from an untrusted source before you expand it.
  *

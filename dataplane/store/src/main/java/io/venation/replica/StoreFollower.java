@@ -1,11 +1,13 @@
 package io.venation.replica;
 
-import io.venation.graph.DigestSet;
+import io.venation.graph.internal.DigestSet;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.internal.CallGate;
 import io.venation.object.FrameFault;
 import io.venation.receipt.Digest;
+import io.venation.replica.internal.FrameFetch;
+import io.venation.replica.internal.ReplicaFetch;
 import io.venation.store.FollowedStore;
 import io.venation.store.FrameSourceException;
 import io.venation.store.LocalStore;

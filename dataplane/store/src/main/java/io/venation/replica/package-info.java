@@ -2,9 +2,9 @@
  * Copies roots between stores, follows the log of another store, and reconciles two stores.
  *
  * <ul>
- *   <li>{@link io.venation.replica.ReplicaFetch} copies all frames reachable from a root, and verifies them.
+ *   <li>{@link io.venation.replica.internal.ReplicaFetch} copies all frames reachable from a root, and verifies them.
  *   <li>{@link io.venation.replica.StoreFollower} follows the log of another store.
- *   <li>{@link io.venation.replica.StoreReconciliation} finds the differences between two stores in few messages:
+ *   <li>{@link io.venation.replica.internal.StoreReconciliation} finds the differences between two stores in few messages:
  * </ul>
  *
  * <pre>

@@ -118,7 +118,7 @@ public final class DirectoryDiff {
         return List.of(entry.name());
     }
 
-    static List<ByteName> below(final List<ByteName> path, final ByteName name) {
+    public static List<ByteName> below(final List<ByteName> path, final ByteName name) {
         final List<ByteName> names = new ArrayList<>(path);
         names.add(name);
         return List.copyOf(names);

@@ -1,17 +1,17 @@
 package io.venation.snapshot;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.graph.DigestSet;
 import io.venation.graph.NodeVisitor;
 import io.venation.graph.RootKind;
-import io.venation.graph.RootWalk;
+import io.venation.graph.internal.DigestSet;
+import io.venation.graph.internal.RootWalk;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.object.ByteName;
 import io.venation.object.DirectoryEntry;
-import io.venation.object.DirectoryWriter;
 import io.venation.object.FrameFault;
 import io.venation.object.ObjectFault;
+import io.venation.object.internal.DirectoryWriter;
 import io.venation.receipt.Digest;
 import io.venation.store.RootedStore;
 import java.lang.foreign.Arena;

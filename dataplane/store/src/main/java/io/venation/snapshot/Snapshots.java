@@ -1,7 +1,7 @@
 package io.venation.snapshot;
 
-import io.venation.graph.DigestSet;
 import io.venation.graph.RootKind;
+import io.venation.graph.internal.DigestSet;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.object.ByteName;

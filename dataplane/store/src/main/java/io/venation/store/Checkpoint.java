@@ -1,6 +1,7 @@
 package io.venation.store;
 
 import io.venation.receipt.Digest;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,7 +1,7 @@
 package io.venation.store;
 
-import io.venation.codec.store.StoreCheckpointEncoder;
-import io.venation.frame.Relation;
+import io.venation.frame.internal.Relation;
+import io.venation.internal.codec.store.StoreCheckpointEncoder;
 
 /**
  * Layout of the checkpoint file. It holds the state at a proper close, so that the next open does not read the journal.

@@ -12,6 +12,7 @@ import static io.venation.store.ControlLayout.READER_COUNT;
 import static io.venation.store.ControlLayout.READER_LENGTH;
 import static io.venation.store.ControlLayout.STATE_OFFSET;
 
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -59,7 +60,7 @@ final class Control implements AutoCloseable {
     }
 
     /** Creates the same values without a file, for a reader that recovers a store in memory. */
-    static Control inMemory(final Recovery recovery) {
+    static Control inMemory(final StoreRecovery recovery) {
         final Control control = new Control(recovery.header().of(FileKind.CONTROL, 0, 0));
         control.journalGeneration(recovery.header().number());
         control.position(recovery.journal().end());

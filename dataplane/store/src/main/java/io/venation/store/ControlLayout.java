@@ -1,8 +1,8 @@
 package io.venation.store;
 
-import io.venation.codec.store.StoreControlEncoder;
-import io.venation.codec.store.StoreReaderEntryEncoder;
-import io.venation.frame.Relation;
+import io.venation.frame.internal.Relation;
+import io.venation.internal.codec.store.StoreControlEncoder;
+import io.venation.internal.codec.store.StoreReaderEntryEncoder;
 
 /**
  * Layout of the control file. It holds the values that the writer shows to readers while the store is open, and the

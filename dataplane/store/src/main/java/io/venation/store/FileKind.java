@@ -1,5 +1,6 @@
 package io.venation.store;
 
+import io.venation.store.internal.StoreFiles;
 import java.nio.file.Path;
 
 /** Lists the kinds of files in a store, with their names. */

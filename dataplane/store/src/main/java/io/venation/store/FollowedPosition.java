@@ -1,5 +1,6 @@
 package io.venation.store;
 
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

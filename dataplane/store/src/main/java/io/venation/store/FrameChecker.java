@@ -3,6 +3,8 @@ package io.venation.store;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
+import io.venation.store.internal.Digests;
+import io.venation.store.internal.FrameHashing;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;

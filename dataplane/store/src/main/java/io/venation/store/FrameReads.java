@@ -1,8 +1,10 @@
 package io.venation.store;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.FrameKernels;
+import io.venation.store.internal.DigestVerifier;
+import io.venation.store.internal.Digests;
 import java.lang.foreign.Arena;
 
 /**

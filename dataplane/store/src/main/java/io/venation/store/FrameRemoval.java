@@ -1,7 +1,8 @@
 package io.venation.store;
 
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.store.internal.Digests;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
@@ -16,7 +17,7 @@ import java.util.function.LongPredicate;
  * <p>One thread, that of the store.
  */
 final class FrameRemoval {
-    private final JournalWriter journal;
+    private final StoreJournalWriter journal;
     private final Segments segments;
     private final FrameTable table;
     private final SlotAllocator allocator;
@@ -27,7 +28,7 @@ final class FrameRemoval {
     private long leavingPosition;
 
     FrameRemoval(
-            final JournalWriter journal,
+            final StoreJournalWriter journal,
             final Segments segments,
             final FrameTable table,
             final SlotAllocator allocator,

@@ -1,14 +1,16 @@
 package io.venation.store;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.FrameKernels;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptFlyweight;
-import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
-import io.venation.seal.ReceiptRules;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.seal.RejectReason;
+import io.venation.seal.internal.ReceiptRules;
+import io.venation.store.internal.DigestVerifier;
+import io.venation.store.internal.Digests;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.util.function.Consumer;
@@ -22,7 +24,7 @@ final class FrameRepair {
     private final Suite suite;
     private final DigestVerifier verifier;
     private final Segments segments;
-    private final JournalWriter journal;
+    private final StoreJournalWriter journal;
     private final FrameTable table;
     private final FrameWriter writer;
     private final FrameRemoval removal;
@@ -38,7 +40,7 @@ final class FrameRepair {
             final FrameKernels kernels,
             final Suite suite,
             final Segments segments,
-            final JournalWriter journal,
+            final StoreJournalWriter journal,
             final FrameTable table,
             final FrameWriter writer,
             final FrameRemoval removal,

@@ -1,5 +1,7 @@
 package io.venation.store;
 
+import io.venation.store.internal.Digests;
+
 /**
  * Provides frames by digest, for example from a store, a store in another directory or a peer.
  *

@@ -1,6 +1,7 @@
 package io.venation.store;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
+import io.venation.store.internal.Digests;
 import io.venation.store.internal.SystemError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,7 +24,7 @@ final class FrameWriter {
     private final Segments segments;
     private final FrameTable table;
     private final SlotAllocator allocator;
-    private final JournalWriter journal;
+    private final StoreJournalWriter journal;
 
     FrameWriter(
             final Path directory,
@@ -31,7 +32,7 @@ final class FrameWriter {
             final Segments segments,
             final FrameTable table,
             final SlotAllocator allocator,
-            final JournalWriter journal) {
+            final StoreJournalWriter journal) {
         this.directory = directory;
         this.batch = batch;
         this.segments = segments;

@@ -14,7 +14,9 @@ import static io.venation.store.JournalLayout.SEQUENCE_OFFSET;
 import static io.venation.store.JournalLayout.SLOT_OFFSET;
 import static io.venation.store.JournalLayout.VALUE_OFFSET;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
+import io.venation.store.internal.Digests;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.venation.store;
 
-import io.venation.codec.store.JournalRecordKind;
-import io.venation.codec.store.StoreJournalRecordEncoder;
-import io.venation.frame.Relation;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.frame.internal.Relation;
+import io.venation.internal.codec.store.JournalRecordKind;
+import io.venation.internal.codec.store.StoreJournalRecordEncoder;
+import io.venation.receipt.internal.ReceiptLayout;
 
 /**
  * Layout of the journal: all changes of the store in order, 160 bytes each. Records are appended and never changed.

@@ -1,6 +1,6 @@
 package io.venation.store;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 
 /**
  * Decodes the records of the journal; see {@link JournalLayout}. A record is the absolute address of its 160 bytes, a

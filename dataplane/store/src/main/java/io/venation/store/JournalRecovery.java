@@ -1,5 +1,6 @@
 package io.venation.store;
 
+import io.venation.store.internal.Digests;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,15 +1,18 @@
 package io.venation.store;
 
-import io.venation.frame.JvmFlags;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OwnerThread;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.JvmFlags;
+import io.venation.frame.internal.OwnerThread;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.internal.CallGate;
 import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
 import io.venation.seal.FrameVerifier;
+import io.venation.store.internal.FrameHashing;
+import io.venation.store.internal.StoreFiles;
+import io.venation.store.internal.StoreLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
@@ -63,7 +66,7 @@ public final class MappedFrameStore implements LocalStore {
     private final Segments segments;
     private final StoreState state;
     private final FrameTable table;
-    private final JournalWriter journal;
+    private final StoreJournalWriter journal;
     private final SlotAllocator allocator;
     private final FrameWriter writer;
     private final FrameRemoval removal;
@@ -124,7 +127,7 @@ public final class MappedFrameStore implements LocalStore {
         StoreDirectory.prepare(directory, files);
         final StoreLock lock = StoreLock.take(directory);
         try {
-            final Recovery recovery = new Recovery(directory, options, kernels, files, listener, true);
+            final StoreRecovery recovery = new StoreRecovery(directory, options, kernels, files, listener, true);
             recovery.open();
             final MappedFrameStore store;
             try {
@@ -161,7 +164,7 @@ public final class MappedFrameStore implements LocalStore {
             final StoreListener listener,
             final StoreFiles files,
             final StoreLock lock,
-            final Recovery recovery)
+            final StoreRecovery recovery)
             throws IOException {
         this.directory = directory;
         this.kernels = kernels;
@@ -180,7 +183,7 @@ public final class MappedFrameStore implements LocalStore {
             throw e;
         }
         table = new FrameTable(directory, header, segments, recovery.index(), control, state);
-        journal = new JournalWriter(
+        journal = new StoreJournalWriter(
                 directory, options, files, recovery.journal(), segments, control, state, recovery.isClean());
         allocator = new SlotAllocator(segments, control, readers, state, options);
         final PutBatch batch = new PutBatch(kernels, options.suite(), arena);
@@ -196,7 +199,7 @@ public final class MappedFrameStore implements LocalStore {
      * Marks the store as open, forces the changes of the recovery, and quarantines or repairs the damaged frames that it
      * has found.
      */
-    private void finish(final Recovery recovery) throws IOException {
+    private void finish(final StoreRecovery recovery) throws IOException {
         try {
             control.state(Control.OPEN);
             Control.force(files, directory); // otherwise a loss of power could leave a store that looks closed

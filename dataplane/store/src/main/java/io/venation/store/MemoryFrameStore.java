@@ -1,11 +1,14 @@
 package io.venation.store;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.internal.CallGate;
 import io.venation.receipt.Digest;
+import io.venation.store.internal.DigestVerifier;
+import io.venation.store.internal.Digests;
+import io.venation.store.internal.FrameHashing;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;
 import java.util.Arrays;

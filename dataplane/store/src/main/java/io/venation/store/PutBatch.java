@@ -1,13 +1,15 @@
 package io.venation.store;
 
-import io.venation.frame.C768Schedule;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.C768Schedule;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.FrameKernels;
 import io.venation.receipt.ReceiptFlyweight;
-import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
-import io.venation.seal.ReceiptRules;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.seal.internal.ReceiptRules;
+import io.venation.store.internal.Digests;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;

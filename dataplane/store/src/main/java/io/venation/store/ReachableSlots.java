@@ -1,6 +1,7 @@
 package io.venation.store;
 
 import io.venation.receipt.Digest;
+import io.venation.store.internal.Digests;
 import java.lang.foreign.Arena;
 import java.util.BitSet;
 import java.util.function.LongUnaryOperator;

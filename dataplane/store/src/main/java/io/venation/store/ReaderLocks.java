@@ -2,6 +2,7 @@ package io.venation.store;
 
 import io.venation.internal.PrivateFiles;
 import io.venation.internal.SystemLock;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

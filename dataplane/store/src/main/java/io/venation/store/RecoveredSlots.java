@@ -1,7 +1,9 @@
 package io.venation.store;
 
-import io.venation.frame.OffHeap;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.store.internal.Digests;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;

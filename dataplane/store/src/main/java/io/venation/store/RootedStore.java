@@ -1,7 +1,7 @@
 package io.venation.store;
 
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import java.lang.foreign.Arena;
 
 /**

@@ -1,8 +1,9 @@
 package io.venation.store;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.Relation;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.frame.internal.Relation;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.store.internal.StoreFiles;
 
 /**
  * Layout of a segment file with n slots, a power of two ≥ 64. In a store created with m slots per segment (default

@@ -1,8 +1,10 @@
 package io.venation.store;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.store.internal.Digests;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;

@@ -1,6 +1,8 @@
 package io.venation.store;
 
 import io.venation.frame.LatticeFrame;
+import io.venation.store.internal.DigestVerifier;
+import io.venation.store.internal.Digests;
 import java.lang.foreign.Arena;
 
 /**

@@ -1,6 +1,8 @@
 package io.venation.store;
 
 import io.venation.internal.PrivateFiles;
+import io.venation.store.internal.StoreFiles;
+import io.venation.store.internal.StoreLock;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;

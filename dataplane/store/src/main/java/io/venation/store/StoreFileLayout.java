@@ -1,7 +1,7 @@
 package io.venation.store;
 
-import io.venation.codec.store.StoreFileHeaderEncoder;
-import io.venation.frame.Relation;
+import io.venation.frame.internal.Relation;
+import io.venation.internal.codec.store.StoreFileHeaderEncoder;
 
 /**
  * Layout of the header of every store file: one page of 4,096 bytes, little-endian.

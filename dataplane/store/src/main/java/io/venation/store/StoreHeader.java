@@ -12,6 +12,7 @@ import static io.venation.store.StoreFileLayout.SUITE_OFFSET;
 import static io.venation.store.StoreFileLayout.VERSION_OFFSET;
 
 import io.venation.receipt.Suite;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,13 +1,17 @@
 package io.venation.store;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
-import io.venation.frame.OwnerThread;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.OwnerThread;
 import io.venation.hashing.FrameKernels;
 import io.venation.internal.CallGate;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.store.internal.DigestVerifier;
+import io.venation.store.internal.Digests;
+import io.venation.store.internal.StoreFiles;
+import io.venation.store.internal.StoreLock;
 import io.venation.store.internal.SystemError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -135,7 +139,7 @@ public final class StoreReader implements LocalView, FollowedStore, AutoCloseabl
             final Path directory,
             final FrameKernels kernels,
             final VerifyPolicy verifyPolicy,
-            final Recovery recovery) {
+            final StoreRecovery recovery) {
         this.directory = directory;
         this.verifyPolicy = verifyPolicy;
         control = Control.inMemory(recovery);
@@ -168,7 +172,7 @@ public final class StoreReader implements LocalView, FollowedStore, AutoCloseabl
             throws IOException {
         final Suite suite = MappedFrameStore.suite(directory)
                 .orElseThrow(() -> new NoSuchFileException(directory.toString(), null, "holds no store"));
-        final Recovery recovery = new Recovery(
+        final StoreRecovery recovery = new StoreRecovery(
                 directory, StoreOptions.DEFAULT.withSuite(suite), kernels, StoreFiles.PLAIN, StoreListener.NONE, false);
         recovery.open();
         final StoreReader reader = new StoreReader(directory, kernels, verifyPolicy, recovery);

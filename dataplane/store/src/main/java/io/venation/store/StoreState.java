@@ -2,6 +2,7 @@ package io.venation.store;
 
 import io.venation.frame.LatticeFrame;
 import io.venation.receipt.Digest;
+import io.venation.store.internal.Digests;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.util.LinkedHashMap;

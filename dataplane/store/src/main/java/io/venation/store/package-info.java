@@ -17,9 +17,9 @@
  *   <li>{@code FrameWriter} stores frames, in slots from {@code SlotAllocator}.
  *   <li>{@code FrameReads} finds, copies and verifies them, {@code FrameRepair} replaces damaged ones, and
  *       {@code FrameRemoval} frees them.
- *   <li>{@code JournalWriter} publishes the changes and forces them to disk. {@code JournalCompaction} removes obsolete
+ *   <li>{@code StoreJournalWriter} publishes the changes and forces them to disk. {@code JournalCompaction} removes obsolete
  *       records.
- *   <li>{@code Recovery} opens the files. After a crash, {@code JournalRecovery} reads the journal, or
+ *   <li>{@code StoreRecovery} opens the files. After a crash, {@code JournalRecovery} reads the journal, or
  *       {@code JournalRebuild} writes a new one.
  * </ul>
  *

@@ -1,7 +1,8 @@
 package io.venation.tree;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.Relation;
+import io.venation.frame.internal.Relation;
+import io.venation.tree.internal.TreeNodeLayout;
 
 /**
  * Decides where nodes end. The decision depends only on the entries since the last end, not on later entries.

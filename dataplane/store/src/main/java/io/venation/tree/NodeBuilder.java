@@ -1,12 +1,13 @@
 package io.venation.tree;
 
-import static io.venation.tree.TreeNodeLayout.ENTRIES_OFFSET;
-import static io.venation.tree.TreeNodeLayout.MIN_LENGTH;
+import static io.venation.tree.internal.TreeNodeLayout.ENTRIES_OFFSET;
+import static io.venation.tree.internal.TreeNodeLayout.MIN_LENGTH;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.store.FrameStore;
+import io.venation.tree.internal.TreeNodeLayout;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Objects;

@@ -1,10 +1,12 @@
 package io.venation.tree;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.store.FrameSource;
+import io.venation.tree.internal.TreeNodeLayout;
+import io.venation.tree.internal.TreeNodes;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Objects;

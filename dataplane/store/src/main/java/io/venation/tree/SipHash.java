@@ -1,6 +1,6 @@
 package io.venation.tree;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 
 /**
  * Computes SipHash-2-4, a keyed hash for short inputs. Its output cannot be predicted without the key.

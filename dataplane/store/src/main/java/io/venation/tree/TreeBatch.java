@@ -1,6 +1,8 @@
 package io.venation.tree;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
+import io.venation.tree.internal.Keys;
+import io.venation.tree.internal.TreeNodeLayout;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;

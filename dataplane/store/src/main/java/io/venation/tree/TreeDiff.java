@@ -1,8 +1,10 @@
 package io.venation.tree;
 
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.store.FrameSource;
+import io.venation.tree.internal.Keys;
+import io.venation.tree.internal.TreeNodeLayout;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;

@@ -16,8 +16,7 @@ import java.util.Objects;
  *   the first 32 posts with the tag #cats: reader.scan(key.clear().term("cats"), 32, handler)
  * </pre>
  *
- * <p>An update takes time proportional to the changes in the indexed map. Terms and key together have at most {@link
- * TreeNodeLayout#MAX_KEY_LENGTH} bytes. One thread.
+ * <p>An update takes time proportional to the changes in the indexed map. Terms and key together have at most {@code TreeNodeLayout.MAX_KEY_LENGTH} bytes. One thread.
  */
 public final class TreeIndex {
     private final TreeWriter writer;

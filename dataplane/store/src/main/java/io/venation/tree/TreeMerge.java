@@ -2,6 +2,7 @@ package io.venation.tree;
 
 import io.venation.receipt.Digest;
 import io.venation.store.FrameStore;
+import io.venation.tree.internal.Keys;
 
 /**
  * Merges two maps that were changed independently from a common base: applies their changes to our map.

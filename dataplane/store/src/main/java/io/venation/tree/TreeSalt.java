@@ -1,6 +1,7 @@
 package io.venation.tree;
 
 import io.venation.hashing.Blake3;
+import io.venation.tree.internal.TreeNodeLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,11 @@
 package io.venation.tree;
 
-import io.venation.codec.tree.TypedReferenceEncoder;
-import io.venation.frame.OffHeap;
-import io.venation.frame.Relation;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.Relation;
+import io.venation.internal.codec.tree.TypedReferenceEncoder;
 import io.venation.object.ReferenceKind;
 import io.venation.receipt.Digest;
+import io.venation.tree.internal.TreeNodeLayout;
 
 /**
  * Encodes and decodes the values of maps with the form {@link ValueForm#TYPED}.
@@ -120,7 +121,7 @@ public final class TypedValue {
         return Digest.read(value + ROOT_OFFSET);
     }
 
-    static boolean isGood(final long value, final int valueLength) {
+    public static boolean isGood(final long value, final int valueLength) {
         if (valueLength < BYTES_OFFSET) {
             return false;
         }

@@ -1,5 +1,7 @@
 package io.venation.tree;
 
+import io.venation.tree.internal.TreeNodeLayout;
+
 /**
  * Says whether the values of a map can refer to stored objects. All values of a map have the same form, and every node
  * contains it.
@@ -23,11 +25,11 @@ public enum ValueForm {
     }
 
     /** Returns the code in the header of a node. */
-    int code() {
+    public int code() {
         return code;
     }
 
-    static ValueForm of(final long frame) {
+    public static ValueForm of(final long frame) {
         return TreeNodeLayout.form(frame) == TYPED.code ? TYPED : BYTES;
     }
 }

@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.file.internal.OpenDirectory;
+import io.venation.file.internal.source.FileTreeWalk;
+import io.venation.file.internal.source.LiveFile;
+import io.venation.file.internal.target.TemporaryFiles;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
 import io.venation.store.MemoryFrameStore;

@@ -4,12 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.FrameLocation;
+import io.venation.journal.internal.JournalFork;
+import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.SegmentFormat;
+import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.StreamContent;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,7 +115,7 @@ final class DamagedHintsTest {
         Files.delete(directory.resolve(ControlMap.NAME));
         try (FrameJournal journal = frames.open(directory, true)) {
             assertEquals(END, journal.control().expectedEnd());
-            journal.lead(journal.nextEpoch(UUID.randomUUID(), Epoch.Cause.TAKE_OVER));
+            journal.lead(journal.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.TAKE_OVER));
         }
         assertEquals(END - 2, JournalFork.list(directory).getFirst().sequence());
     }

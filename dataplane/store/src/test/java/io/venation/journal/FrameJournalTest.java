@@ -8,13 +8,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.Allocation;
-import io.venation.codec.journal.JournalControlEncoder;
-import io.venation.codec.journal.PeerEntryEncoder;
-import io.venation.frame.SealedFrameLayout;
-import io.venation.journal.internal.Epoch;
+import io.venation.frame.internal.SealedFrameLayout;
+import io.venation.internal.codec.journal.JournalControlEncoder;
+import io.venation.internal.codec.journal.PeerEntryEncoder;
 import io.venation.journal.internal.FrameLocation;
+import io.venation.journal.internal.JournalDirectory;
+import io.venation.journal.internal.JournalGap;
+import io.venation.journal.internal.JournalRepair;
 import io.venation.journal.internal.Members;
+import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.SegmentFormat;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.journal.internal.control.RetentionClock;
 import io.venation.receipt.Digest;
@@ -24,7 +31,7 @@ import io.venation.store.ForcedDirectories;
 import io.venation.store.PowerLoss;
 import io.venation.store.SmallDisk;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;
@@ -194,7 +201,7 @@ class FrameJournalTest {
         final StoreException refused = assertThrows(StoreException.class, () -> open(false));
         assertTrue(refused.getMessage().contains("is a copy"), refused.getMessage());
         try (FrameJournal copy = open(true)) {
-            copy.lead(copy.nextEpoch(UUID.randomUUID(), Epoch.Cause.TAKE_OVER));
+            copy.lead(copy.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.TAKE_OVER));
         }
         try (FrameJournal journal = open(false)) {
             frames.append(journal, 3);

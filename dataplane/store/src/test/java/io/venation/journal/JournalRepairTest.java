@@ -7,12 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.frame.SealedFrameLayout;
-import io.venation.journal.internal.Epoch;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.journal.internal.FrameEntry;
 import io.venation.journal.internal.FrameLocation;
+import io.venation.journal.internal.JournalRepair;
+import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.SegmentFormat;
+import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.StreamEpoch;
+import io.venation.journal.internal.UnprovenReceipts;
 import io.venation.receipt.Digest;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -374,7 +379,7 @@ final class JournalRepairTest {
         try (FrameJournal journal = frames.open(damaged, true)) {
             journal.rewind(
                     fork,
-                    journal.control().state().lineage.with(journal.nextEpoch(UUID.randomUUID(), Epoch.Cause.GAP)));
+                    journal.control().state().lineage.with(journal.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.GAP)));
             while (journal.next() < FRAME_COUNT) {
                 frames.append(journal, 1);
             }

@@ -8,12 +8,19 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.journal.MixedMessages.Message;
 import io.venation.journal.internal.ChainPosition;
-import io.venation.journal.internal.Epoch;
+import io.venation.journal.internal.ControlFile;
+import io.venation.journal.internal.JournalFork;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.SavedTail;
+import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.SegmentFormat;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamContent;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.journal.internal.state.JournalHistory;
 import io.venation.journal.internal.state.StateFiles;
@@ -21,7 +28,7 @@ import io.venation.seal.ResultCode;
 import io.venation.store.PowerLoss;
 import io.venation.store.SmallDisk;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -90,7 +97,7 @@ final class JournalRewindTest {
                     .takeWhile(epoch -> epoch.number() == 0 || epoch.sequence() < sequence)
                     .toList());
             final ChainPosition start = new ChainPosition(sequence, reader.chainHead(sequence));
-            return common.with(common.last().next(new UUID(7, sequence), start, sequence, Epoch.Cause.TAKE_OVER));
+            return common.with(common.last().next(new UUID(7, sequence), start, sequence, StreamEpoch.Cause.TAKE_OVER));
         }
     }
 
@@ -189,10 +196,10 @@ final class JournalRewindTest {
             journal.rewind(20, takeOver(directory, 20));
         }
         final PowerLoss files = new PowerLoss(directory);
-        final Epoch own;
+        final StreamEpoch own;
         try (FrameJournal journal =
                 FrameJournal.open(directory, frames.kernels, SystemEpochClock.INSTANCE, true, files)) {
-            own = journal.nextEpoch(UUID.randomUUID(), Epoch.Cause.TAKE_OVER);
+            own = journal.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.TAKE_OVER);
             journal.lead(own);
         }
         final Path left = folder.resolve("left");

@@ -8,12 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.journal.MixedMessages.Message;
+import io.venation.journal.internal.JournalSegment;
+import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.SegmentFormat;
+import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.receipt.Suite;
 import io.venation.store.PowerLoss;
 import io.venation.store.SmallDisk;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +95,7 @@ final class MessageJournalTest {
     void shouldRetainTheLastFrameBeforeAnEmptySegment() throws IOException {
         try (FrameJournal journal = create(SegmentFormat.PACKED_MESSAGES)) {
             messages.append(folder, journal, new int[16]);
-            Segment.create(
+            JournalSegment.create(
                             folder,
                             journal.control().file,
                             NumberedFrames.header().at(16, journal.chainHead()),

@@ -2,18 +2,21 @@ package io.venation.journal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
+import io.venation.journal.internal.ControlFile;
 import io.venation.journal.internal.FrameEntry;
+import io.venation.journal.internal.SegmentFormat;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptChain;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameSealer;
+import io.venation.receipt.internal.ReceiptChain;
 import io.venation.seal.FrameVerifier;
-import io.venation.store.StoreFiles;
+import io.venation.seal.internal.FrameSealer;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -22,22 +25,22 @@ import java.util.UUID;
 import org.agrona.concurrent.SystemEpochClock;
 
 /** Seals frames that contain their sequence, appends them to a journal, and checks a journal of such frames. */
-final class NumberedFrames {
-    static final int SEGMENT_FRAMES = 8;
+public final class NumberedFrames {
+    public static final int SEGMENT_FRAMES = 8;
     private static final int LIMIT = 64;
 
-    final FrameKernels kernels = Kernels.select();
+    public final FrameKernels kernels = Kernels.select();
     private final FrameSealer sealer = new FrameSealer(kernels, Suite.DEFAULT, true);
     private final FrameVerifier verifier = new FrameVerifier(kernels, Suite.DEFAULT);
     private final MemorySegment memory = Arena.ofAuto().allocate((long) LIMIT * SealedFrameLayout.LENGTH, 64);
     private final int[] lengths = new int[LIMIT];
 
-    static SegmentHeader header() {
+    public static SegmentHeader header() {
         return new SegmentHeader(new UUID(1, 2), Suite.DEFAULT, SEGMENT_FRAMES, 0, SegmentHeader.NO_HEAD);
     }
 
     /** Creates a journal in a format. Only an earlier release creates format 1, so this method writes its control file. */
-    FrameJournal create(
+    public FrameJournal create(
             final Path directory,
             final SegmentHeader header,
             final SegmentFormat format,
@@ -55,7 +58,7 @@ final class NumberedFrames {
         return FrameJournal.open(directory, kernels, SystemEpochClock.INSTANCE, isCopy, files);
     }
 
-    FrameJournal open(final Path directory, final boolean isCopy) throws IOException {
+    public FrameJournal open(final Path directory, final boolean isCopy) throws IOException {
         return FrameJournal.open(directory, kernels, SystemEpochClock.INSTANCE, isCopy);
     }
 
@@ -67,7 +70,7 @@ final class NumberedFrames {
     }
 
     /** Seals frames, and returns their address. The seed distinguishes streams. */
-    long seal(final long first, final int count, final long seed) {
+    public long seal(final long first, final int count, final long seed) {
         for (int i = 0; i < count; i++) {
             final long payload =
                     memory.address() + (long) i * SealedFrameLayout.LENGTH + SealedFrameLayout.FRAME_OFFSET;
@@ -79,7 +82,7 @@ final class NumberedFrames {
         return memory.address();
     }
 
-    long append(final FrameJournal journal, final int count) {
+    public long append(final FrameJournal journal, final int count) {
         return journal.append(seal(journal.next(), count, 0), SealedFrameLayout.LENGTH, count);
     }
 

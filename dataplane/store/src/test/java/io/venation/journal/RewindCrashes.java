@@ -1,7 +1,8 @@
 package io.venation.journal;
 
+import io.venation.journal.internal.SavedTail;
 import io.venation.store.PowerLoss;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.object.internal.DirectoryWriter;
 import io.venation.receipt.Digest;
 import java.time.Instant;
 import java.util.ArrayList;

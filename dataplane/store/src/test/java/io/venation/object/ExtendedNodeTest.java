@@ -2,7 +2,10 @@ package io.venation.object;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
+import io.venation.object.internal.DirectoryWriter;
+import io.venation.object.internal.ObjectLayout;
+import io.venation.object.internal.ObjectNodes;
 import io.venation.receipt.Digest;
 import java.time.Instant;
 import java.util.ArrayList;

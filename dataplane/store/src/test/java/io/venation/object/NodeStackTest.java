@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.hashing.DigestAlgorithm;
+import io.venation.object.internal.ContentChunker;
+import io.venation.object.internal.FrameLoader;
+import io.venation.object.internal.NodeStack;
+import io.venation.object.internal.ObjectLayout;
 import io.venation.receipt.Digest;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.venation.object;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.venation.Allocation;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.receipt.Digest;
 import java.lang.foreign.Arena;

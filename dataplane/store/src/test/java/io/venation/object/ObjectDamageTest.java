@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
+import io.venation.object.internal.DirectoryWriter;
+import io.venation.object.internal.ObjectLayout;
 import io.venation.receipt.Digest;
 import java.lang.foreign.Arena;
 import java.time.Instant;

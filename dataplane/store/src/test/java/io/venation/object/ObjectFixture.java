@@ -1,11 +1,11 @@
 package io.venation.object;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
-import io.venation.graph.FrameReference;
+import io.venation.frame.internal.OffHeap;
 import io.venation.graph.NodeVisitor;
 import io.venation.graph.RootKind;
-import io.venation.graph.RootWalk;
+import io.venation.graph.internal.FrameReference;
+import io.venation.graph.internal.RootWalk;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /** Provides a store in memory, and a source over it that loses and damages frames. */
-final class ObjectFixture implements AutoCloseable {
+public final class ObjectFixture implements AutoCloseable {
     final FrameKernels kernels = Kernels.select();
     final FrameStore store = new MemoryFrameStore(kernels, DigestAlgorithm.BLAKE3);
     final Set<Digest> missing = new HashSet<>();
@@ -135,7 +135,7 @@ final class ObjectFixture implements AutoCloseable {
         return found;
     }
 
-    static byte[] random(final SplittableRandom random, final int length) {
+    public static byte[] random(final SplittableRandom random, final int length) {
         final byte[] bytes = new byte[length];
         random.nextBytes(bytes);
         return bytes;

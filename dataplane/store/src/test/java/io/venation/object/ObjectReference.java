@@ -14,14 +14,14 @@ import org.bouncycastle.crypto.params.Blake3Parameters;
  * Computes the root of a file step by step as the package documentation describes it, with the BLAKE3 of another
  * library.
  */
-final class ObjectReference {
+public final class ObjectReference {
     private static final int FRAME = 12_288;
 
     private final long[] gear = new long[256];
 
     private record Child(byte[] digest, long length) {}
 
-    ObjectReference() {
+    public ObjectReference() {
         final byte[] table = new byte[2_048];
         final Blake3Digest blake3 = new Blake3Digest();
         final String context = "io.venation.object 2026-11 gear table";
@@ -82,7 +82,7 @@ final class ObjectReference {
     }
 
     /** Computes each position on its own, from the hash of the 64 bytes before it. */
-    int nextCut(final byte[] bytes, final int start) {
+    public int nextCut(final byte[] bytes, final int start) {
         final int limit = Math.min(bytes.length - start, FRAME);
         for (int length = 6_144; length < limit; length++) {
             long hash = 0;

@@ -7,9 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.TestFrames;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
+import io.venation.object.internal.ObjectLayout;
 import io.venation.receipt.Digest;
 import io.venation.store.FrameStore;
 import io.venation.store.MemoryFrameStore;

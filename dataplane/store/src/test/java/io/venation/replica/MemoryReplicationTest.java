@@ -4,9 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.graph.DigestSet;
+import io.venation.graph.internal.DigestSet;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.receipt.Digest;
+import io.venation.replica.internal.MalformedMessageException;
+import io.venation.replica.internal.ReplicaFetch;
+import io.venation.replica.internal.SetReconciler;
+import io.venation.replica.internal.StoreReconciliation;
 import io.venation.snapshot.SnapshotFixture;
 import io.venation.store.LocalStore;
 import io.venation.store.LogLimit;

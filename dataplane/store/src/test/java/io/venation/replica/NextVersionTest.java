@@ -8,6 +8,7 @@ import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Digest;
+import io.venation.replica.internal.ReplicaFetch;
 import io.venation.store.FrameSource;
 import io.venation.store.LocalStore;
 import io.venation.store.MemoryFrameStore;

@@ -1,5 +1,6 @@
 package io.venation.store;
 
+import io.venation.store.internal.StoreFiles;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;

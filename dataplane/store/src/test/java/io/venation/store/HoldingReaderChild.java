@@ -1,6 +1,6 @@
 package io.venation.store;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.Kernels;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;

@@ -1,5 +1,7 @@
 package io.venation.store;
 
+import io.venation.store.internal.StoreFiles;
+import io.venation.store.internal.StoreLock;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
+import io.venation.store.internal.StoreFiles;
+import io.venation.store.internal.StoreLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

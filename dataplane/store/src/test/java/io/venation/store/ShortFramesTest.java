@@ -7,8 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.receipt.Digest;
+import io.venation.store.internal.Digests;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

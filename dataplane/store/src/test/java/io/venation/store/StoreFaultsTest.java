@@ -7,13 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.graph.ReachableFrames;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
 import io.venation.hashing.R96Rule;
 import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
+import io.venation.store.internal.Digests;
+import io.venation.store.internal.StoreFiles;
+import io.venation.store.internal.StoreLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;

@@ -4,6 +4,7 @@ import io.venation.frame.LatticeFrame;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Digest;
+import io.venation.store.internal.Digests;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;

@@ -3,12 +3,12 @@ package io.venation.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.codec.frame.FrameKind;
-import io.venation.codec.object.EntryKind;
-import io.venation.codec.store.JournalRecordKind;
-import io.venation.codec.store.StoreFileKind;
-import io.venation.frame.SealedFrameLayout;
-import io.venation.object.ObjectLayout;
+import io.venation.frame.internal.SealedFrameLayout;
+import io.venation.internal.codec.frame.FrameKind;
+import io.venation.internal.codec.object.EntryKind;
+import io.venation.internal.codec.store.JournalRecordKind;
+import io.venation.internal.codec.store.StoreFileKind;
+import io.venation.object.internal.ObjectLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ class StoreFormatTest {
                 "tree.TypedReference"
             })
     void shouldDocumentEveryField(final String message) throws Exception {
-        final Class<?> codec = Class.forName("io.venation.codec." + message + "Encoder");
+        final Class<?> codec = Class.forName("io.venation.internal.codec." + message + "Encoder");
         int next = 0;
         for (final String line : table(message)) {
             final Matcher row = ROW.matcher(line);

@@ -9,12 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
-import io.venation.nativehash.NativeLibrary;
+import io.venation.nativehash.internal.NativeLibrary;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.store.internal.Digests;
+import io.venation.store.internal.StoreLock;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.frame.LatticeFrame;
 import io.venation.receipt.Digest;
+import io.venation.tree.internal.TreeNodeLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.venation.tree;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.store.FrameStore;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

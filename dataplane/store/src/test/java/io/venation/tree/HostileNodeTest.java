@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.receipt.Digest;
 import io.venation.store.FrameSource;
+import io.venation.tree.internal.TreeNodeLayout;
+import io.venation.tree.internal.TreeNodes;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

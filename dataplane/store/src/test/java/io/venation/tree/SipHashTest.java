@@ -2,7 +2,7 @@ package io.venation.tree;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.object.ReferenceKind;
-import io.venation.object.ReferenceVisitor;
+import io.venation.object.internal.ReferenceVisitor;
 import io.venation.receipt.Digest;
+import io.venation.tree.internal.TreeNodeLayout;
+import io.venation.tree.internal.TreeNodes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -1,6 +1,5 @@
 package io.venation.nativehash.internal;
 
-import io.venation.nativehash.NativeLibrary;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

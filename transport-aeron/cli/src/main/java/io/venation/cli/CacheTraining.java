@@ -1,7 +1,9 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.text.CommandMetrics;
 import io.venation.cli.internal.text.NodeStatusText;
+import io.venation.cli.internal.trial.ReservedPorts;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.Kernels;
 import io.venation.host.Invitation;

@@ -9,7 +9,7 @@ import java.nio.file.Path;
  * Shows the status of a command to this machine: a page at {@code /}, JSON at {@code /status}, and text for Prometheus at
  * {@code /metrics}. It changes nothing.
  */
-public final class StatusPage implements AutoCloseable {
+final class StatusPage implements AutoCloseable {
     private final PageServer server;
 
     private StatusPage(final PageServer server) {

@@ -2,11 +2,15 @@ package io.venation.cli;
 
 import io.venation.cli.internal.option.ConfigFile;
 import io.venation.cli.internal.option.PathArgument;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.RawText;
 import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.process.VenationCommand;
 import io.venation.cli.internal.text.OsError;
 import io.venation.hashing.Kernels;
 import io.venation.internal.MissingFlagsException;
-import io.venation.nativehash.ProcessDirectory;
+import io.venation.nativehash.internal.ProcessDirectory;
 import io.venation.tuning.Profile;
 import java.io.IOException;
 import java.io.InputStream;
@@ -134,7 +138,7 @@ public final class VenationMain implements Runnable {
     }
 
     /** Does the same for another command that continues afterwards. */
-    static int runPart(final String[] args, final Console console) {
+    public static int runPart(final String[] args, final Console console) {
         final VenationMain main = new VenationMain(console);
         try {
             return main.execute(args);
@@ -143,7 +147,7 @@ public final class VenationMain implements Runnable {
         }
     }
 
-    Console console() {
+    public Console console() {
         return console;
     }
 

@@ -1,8 +1,9 @@
 package io.venation.cam;
 
-import io.venation.node.Message;
+import io.venation.cam.internal.StoreMessage;
 import io.venation.node.Signature;
 import io.venation.node.Statement;
+import io.venation.node.internal.Message;
 import io.venation.receipt.Digest;
 import java.util.List;
 import java.util.function.Function;

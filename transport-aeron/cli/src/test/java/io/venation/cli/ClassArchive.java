@@ -1,7 +1,7 @@
 package io.venation.cli;
 
 import io.venation.cli.internal.trial.TriedNode;
-import io.venation.nativehash.NativeLibrary;
+import io.venation.nativehash.internal.NativeLibrary;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,7 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.RawText;
 import io.venation.security.Secrets;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,7 +1,6 @@
 package io.venation.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -34,8 +33,6 @@ final class PackageOrderTest {
             "command.ledger",
             "trial");
     private static final Pattern INTERNAL = Pattern.compile("io\\.venation\\.cli\\.internal\\.([a-z.]+)\\.[A-Z*]");
-    private static final Pattern ENTRY_POINT =
-            Pattern.compile("io\\.venation\\.cli\\.(?!VenationCommand)(\\w+Command|StatusPage)\\b");
 
     @Test
     void shouldUseOnlyEarlierPackages() throws IOException {
@@ -54,7 +51,6 @@ final class PackageOrderTest {
                         ORDER.indexOf(used.group(1)) <= ORDER.indexOf(packageOf(file)),
                         file + " uses " + used.group(1));
             }
-            assertFalse(ENTRY_POINT.matcher(source).find(), file + " uses an entry point");
         }
     }
 

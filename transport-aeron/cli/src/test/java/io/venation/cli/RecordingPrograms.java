@@ -12,7 +12,7 @@ import io.venation.host.NodeDirectory;
 import io.venation.host.VenationNode;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.Retention;
-import io.venation.journal.SegmentHeader;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.ledger.OrderedMap;
 import io.venation.ledger.Outcome;
 import io.venation.link.Acknowledgement;

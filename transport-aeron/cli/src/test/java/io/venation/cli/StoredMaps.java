@@ -1,11 +1,11 @@
 package io.venation.cli;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.Kernels;
 import io.venation.object.ByteName;
 import io.venation.object.DirectoryEntry;
-import io.venation.object.DirectoryWriter;
+import io.venation.object.internal.DirectoryWriter;
 import io.venation.receipt.Digest;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.StoreListener;

@@ -3,6 +3,7 @@ package io.venation.cli;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.venation.cli.internal.process.Console;
 import io.venation.security.Secrets;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

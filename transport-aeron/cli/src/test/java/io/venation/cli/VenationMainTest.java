@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.VenationCommand;
+import io.venation.cli.internal.text.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -125,7 +128,7 @@ class VenationMainTest {
         assertEquals(line, CommandRun.of("hash", "-c", "no-such-sums").err());
         final String verbose =
                 CommandRun.of("hash", "-c", "no-such-sums", "--verbose").err();
-        assertTrue(verbose.contains("    at io.venation.cli.HashCommand"), verbose);
+        assertTrue(verbose.contains("    at io.venation.cli.internal.command.hash.HashCommand"), verbose);
         assertTrue(verbose.endsWith(line), verbose);
     }
 

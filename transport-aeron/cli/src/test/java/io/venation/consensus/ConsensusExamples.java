@@ -1,9 +1,15 @@
 package io.venation.consensus;
 
+import io.venation.consensus.internal.Ballot;
+import io.venation.consensus.internal.Block;
+import io.venation.consensus.internal.Committee;
+import io.venation.consensus.internal.ConsensusMessage;
+import io.venation.consensus.internal.ConsensusTypes;
+import io.venation.consensus.internal.Scope;
 import io.venation.ledger.Epoch;
-import io.venation.node.Message;
 import io.venation.node.Signature;
 import io.venation.node.Statement;
+import io.venation.node.internal.Message;
 import io.venation.receipt.Digest;
 import java.util.List;
 import java.util.function.Function;

@@ -2,7 +2,7 @@ package io.venation.host;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.cli.CutNetwork;
+import io.venation.cli.internal.trial.CutNetwork;
 import io.venation.host.internal.ledger.HostedLedger;
 import io.venation.ledger.StateProof;
 import io.venation.receipt.Digest;

@@ -2,7 +2,7 @@ package io.venation.host;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.cam.StoreCommand;
+import io.venation.cam.internal.StoreCommand;
 import io.venation.host.internal.store.OwnNames;
 import io.venation.host.internal.store.RemoteStore;
 import io.venation.host.internal.store.StoreAccess;

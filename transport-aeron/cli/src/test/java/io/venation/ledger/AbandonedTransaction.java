@@ -1,6 +1,10 @@
 package io.venation.ledger;
 
-import io.venation.codec.ledger.TransactionStatus;
+import io.venation.internal.codec.ledger.TransactionStatus;
+import io.venation.ledger.internal.TransactionCommand;
+import io.venation.ledger.internal.TransactionId;
+import io.venation.ledger.internal.TransactionPlan;
+import io.venation.ledger.internal.TransactionResult;
 import io.venation.receipt.Digest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,13 +1,13 @@
 package io.venation.host;
 
-import io.venation.consensus.ConsensusClusters;
+import io.venation.consensus.internal.ConsensusClusters;
 import io.venation.host.internal.ledger.HostedLedger;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.Ledger;
-import io.venation.ledger.LedgerNode;
 import io.venation.ledger.LedgerState;
 import io.venation.ledger.Outcome;
+import io.venation.ledger.internal.LedgerNode;
 import io.venation.security.NodeId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.venation.host;
 
 import io.venation.cam.ShardMap;
-import io.venation.guest.ProofOfWork;
+import io.venation.guest.internal.ProofOfWork;
 import io.venation.host.internal.runtime.NodeFiles;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.StateMachine;
@@ -157,7 +157,7 @@ public final class NodeContext {
     }
 
     /**
-     * Does the same with the state machine of {@code venation node start}: a {@link io.venation.cam.StoreLedger}, which contains the map of
+     * Does the same with the state machine of {@code venation node start}: a {@link io.venation.cam.internal.StoreLedger}, which contains the map of
      * the users and the places of the stored frames. The node then also runs the named ledgers, see {@link VenationNode#createLedger}.
      *
      * @return this.

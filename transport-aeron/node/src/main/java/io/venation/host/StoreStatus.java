@@ -17,7 +17,7 @@ import java.util.SortedMap;
  * @param map           tells which nodes store a frame; null if this node does not know it yet.
  * @param shards        all shards of the map, in the order of their numbers.
  * @param disks         by node that runs: how much it stores. A node that has not told it is missing.
- * @param losses        from {@link io.venation.cam.ShardLosses#all}.
+ * @param losses        from {@link io.venation.cam.internal.ShardLosses#all}.
  * @param drained       nodes that give their frames to others, because an operator wants to remove them.
  * @param graceMs       time after which others replace a node that is gone.
  */

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.venation.host.internal.byzantine.ProvenLies;
 import io.venation.host.internal.store.KeptFrames;
 import io.venation.overlay.Member;
-import io.venation.overlay.Overlay;
+import io.venation.overlay.internal.Overlay;
 import io.venation.receipt.Digest;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -54,7 +54,7 @@ final class PartsTest {
                     "NodeContext",
                     "NodeStatus",
                     "NodeMetrics",
-                    "DeliveryProof",
+                    "internal/DeliveryProof",
                     "FirstStart",
                     "DirectoryCheck"));
 

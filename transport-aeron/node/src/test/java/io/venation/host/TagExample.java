@@ -1,6 +1,6 @@
 package io.venation.host;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.receipt.Digest;
 import io.venation.tree.IndexKey;
 import io.venation.tree.TreeBatch;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.FreePort;
-import io.venation.graph.NodeKinds;
+import io.venation.graph.internal.NodeKinds;
 import io.venation.host.internal.store.RemoteStore;
 import io.venation.host.internal.store.StoreAccess;
 import io.venation.receipt.Digest;

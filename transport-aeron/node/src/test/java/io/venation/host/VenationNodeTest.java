@@ -10,14 +10,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.FreePort;
-import io.venation.codec.cluster.GetFramesEncoder;
-import io.venation.codec.cluster.MessageHeaderEncoder;
-import io.venation.codec.node.JoinEncoder;
 import io.venation.host.NodeContext.Broadcast;
+import io.venation.host.internal.DeliveryProof;
 import io.venation.host.internal.runtime.InvitationSecrets;
+import io.venation.internal.codec.cluster.GetFramesEncoder;
+import io.venation.internal.codec.cluster.MessageHeaderEncoder;
+import io.venation.internal.codec.node.JoinEncoder;
 import io.venation.node.Certificate;
-import io.venation.node.Payload;
 import io.venation.node.Statement;
+import io.venation.node.internal.Payload;
 import io.venation.overlay.Member;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
@@ -219,7 +220,7 @@ class VenationNodeTest {
         final byte[] secret = first.invite(DAY_MS).secret();
         final UnsafeBuffer join = new UnsafeBuffer(new byte[64]);
         new JoinEncoder()
-                .wrapAndApplyHeader(join, 0, new io.venation.codec.node.MessageHeaderEncoder())
+                .wrapAndApplyHeader(join, 0, new io.venation.internal.codec.node.MessageHeaderEncoder())
                 .putSecret(secret, 0, secret.length);
         final KeyDirectory keys = directory("a").keys();
         for (final boolean isRemoved : new boolean[] {false, true}) {

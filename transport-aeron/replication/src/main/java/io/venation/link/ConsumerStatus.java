@@ -2,10 +2,10 @@ package io.venation.link;
 
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalGap;
-import io.venation.journal.StreamContent;
 import io.venation.journal.internal.Consumers;
+import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.ReadPosition;
+import io.venation.journal.internal.StreamContent;
 import io.venation.link.internal.read.MessageSearch;
 import java.io.IOException;
 import java.nio.file.Path;

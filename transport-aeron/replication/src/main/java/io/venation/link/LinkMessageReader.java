@@ -4,7 +4,7 @@ import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.internal.CallGate;
 import io.venation.journal.JournalControl;
-import io.venation.journal.StreamContent;
+import io.venation.journal.internal.StreamContent;
 import io.venation.link.internal.ZstdCodec;
 import io.venation.link.internal.read.FrameCursor;
 import io.venation.link.internal.read.MessageSearch;

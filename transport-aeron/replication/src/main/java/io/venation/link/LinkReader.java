@@ -1,12 +1,12 @@
 package io.venation.link;
 
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.internal.CallGate;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalGap;
 import io.venation.journal.JournalReader;
-import io.venation.journal.StreamContent;
+import io.venation.journal.internal.JournalGap;
+import io.venation.journal.internal.StreamContent;
 import io.venation.link.internal.read.FrameCursor;
 import io.venation.seal.RejectReason;
 import io.venation.store.StoreException;

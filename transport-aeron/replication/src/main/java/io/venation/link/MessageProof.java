@@ -1,12 +1,12 @@
 package io.venation.link;
 
-import io.venation.frame.JvmFlags;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.JvmFlags;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
-import io.venation.journal.SegmentHeader;
-import io.venation.journal.StreamContent;
+import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.StreamContent;
 import io.venation.link.internal.ZstdCodec;
 import io.venation.link.internal.proof.SignedHead;
 import io.venation.link.internal.read.MessageSearch;
@@ -18,8 +18,8 @@ import io.venation.message.internal.MessageDecoder;
 import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.ReassemblyPool;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptChain;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptChain;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,15 +1,15 @@
 package io.venation.link;
 
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
-import io.venation.journal.SegmentFiles;
-import io.venation.journal.StreamContent;
+import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.StreamContent;
 import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.NoteLayout;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.venation.link;
 
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
-import io.venation.journal.StreamContent;
 import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamContent;
 import io.venation.link.StreamStatus.Lag;
 import io.venation.link.StreamStatus.Peer;
 import io.venation.link.StreamStatus.Relation;

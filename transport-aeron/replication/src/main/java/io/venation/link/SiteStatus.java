@@ -1,6 +1,6 @@
 package io.venation.link;
 
-import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.link.internal.wire.PathWord;
 import io.venation.session.PathStatus;
 

@@ -3,13 +3,13 @@ package io.venation.link;
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
-import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Consumers;
-import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Members;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.write.MessageWriter;
@@ -191,7 +191,7 @@ public record StreamStatus(
                     missingFrames,
                     control.get(Gauge.SCRUBBED_MS),
                     state.lineage.epochs().stream()
-                            .filter(each -> each.cause() == Epoch.Cause.GAP)
+                            .filter(each -> each.cause() == StreamEpoch.Cause.GAP)
                             .map(each -> new Gap(each.number(), each.sequence()))
                             .toList(),
                     survey.behind(),

@@ -1,8 +1,8 @@
 package io.venation.log;
 
-import io.venation.frame.PrintableText;
-import io.venation.journal.internal.Epoch;
+import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamEpoch;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -144,10 +144,10 @@ public final class Position {
         if (state.departures.containsKey(epochId)) {
             return state.departures.get(epochId).firstNumber();
         }
-        final List<Epoch> later = state.lineage.epochs().stream()
+        final List<StreamEpoch> later = state.lineage.epochs().stream()
                 .dropWhile(epoch -> !epoch.parent().equals(epochId) || epoch.number() == 0)
                 .toList();
-        return later.stream().mapToLong(Epoch::firstNumber).min().orElse(-1);
+        return later.stream().mapToLong(StreamEpoch::firstNumber).min().orElse(-1);
     }
 
     /** Returns 45 bytes for {@link #of(byte[])}. */

@@ -2,11 +2,11 @@ package io.venation.peer;
 
 import io.venation.aeron.FrameBatch;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
-import io.venation.seal.FrameSealer;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.seal.internal.FrameSealer;
 import io.venation.session.Session;
 import io.venation.session.SessionContext;
 import io.venation.session.internal.FrameOutput;

@@ -2,11 +2,11 @@ package io.venation.peer;
 
 import io.venation.aeron.FrameBatch;
 import io.venation.aeron.StreamTotals;
-import io.venation.codec.peer.FramesReplyDecoder;
-import io.venation.codec.peer.FramesRequestEncoder;
-import io.venation.codec.session.FailureCode;
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
+import io.venation.internal.codec.peer.FramesReplyDecoder;
+import io.venation.internal.codec.peer.FramesRequestEncoder;
+import io.venation.internal.codec.session.FailureCode;
 import io.venation.replica.internal.SealedSink;
 import io.venation.seal.FrameVerifier;
 import io.venation.session.Session;

@@ -1,6 +1,6 @@
 package io.venation.peer;
 
-import io.venation.codec.peer.ChangeKind;
+import io.venation.internal.codec.peer.ChangeKind;
 import io.venation.receipt.Digest;
 
 /**

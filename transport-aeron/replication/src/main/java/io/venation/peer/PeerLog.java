@@ -1,15 +1,15 @@
 package io.venation.peer;
 
-import io.venation.codec.peer.BooleanType;
-import io.venation.codec.peer.ChangeLimit;
-import io.venation.codec.peer.LogReplyDecoder;
-import io.venation.codec.peer.LogRequestEncoder;
-import io.venation.codec.peer.LogRootReplyDecoder;
-import io.venation.codec.peer.LogRootRequestEncoder;
-import io.venation.codec.peer.LogRootsReplyDecoder;
-import io.venation.codec.peer.LogRootsRequestEncoder;
+import io.venation.internal.codec.peer.BooleanType;
+import io.venation.internal.codec.peer.ChangeLimit;
+import io.venation.internal.codec.peer.LogReplyDecoder;
+import io.venation.internal.codec.peer.LogRequestEncoder;
+import io.venation.internal.codec.peer.LogRootReplyDecoder;
+import io.venation.internal.codec.peer.LogRootRequestEncoder;
+import io.venation.internal.codec.peer.LogRootsReplyDecoder;
+import io.venation.internal.codec.peer.LogRootsRequestEncoder;
 import io.venation.receipt.Digest;
-import io.venation.session.ControlText;
+import io.venation.session.internal.ControlText;
 import io.venation.store.LogHandler;
 import io.venation.store.LogLimit;
 import io.venation.store.LogPosition;

@@ -1,8 +1,8 @@
 package io.venation.peer;
 
-import io.venation.codec.peer.FramesRequestEncoder;
-import io.venation.receipt.ReceiptLayout;
-import io.venation.session.Protocol;
+import io.venation.internal.codec.peer.FramesRequestEncoder;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.session.internal.Protocol;
 
 /** Defines the protocol between a peer and a served store, with its limits. */
 final class PeerProtocol {

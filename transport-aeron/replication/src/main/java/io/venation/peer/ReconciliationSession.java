@@ -1,10 +1,10 @@
 package io.venation.peer;
 
-import io.venation.codec.peer.BooleanType;
-import io.venation.codec.peer.ReconciliationPartDecoder;
-import io.venation.codec.peer.ReconciliationPartEncoder;
-import io.venation.graph.DigestSet;
-import io.venation.replica.SetReconciler;
+import io.venation.graph.internal.DigestSet;
+import io.venation.internal.codec.peer.BooleanType;
+import io.venation.internal.codec.peer.ReconciliationPartDecoder;
+import io.venation.internal.codec.peer.ReconciliationPartEncoder;
+import io.venation.replica.internal.SetReconciler;
 import io.venation.session.ControlWriter;
 import io.venation.session.SessionException;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.venation.peer;
 
-import io.venation.codec.peer.BooleanType;
-import io.venation.codec.peer.ChangeKind;
-import io.venation.codec.peer.LogReplyEncoder;
-import io.venation.codec.peer.LogResult;
-import io.venation.codec.peer.LogRootReplyEncoder;
-import io.venation.codec.peer.LogRootsReplyEncoder;
 import io.venation.hashing.Kernels;
+import io.venation.internal.codec.peer.BooleanType;
+import io.venation.internal.codec.peer.ChangeKind;
+import io.venation.internal.codec.peer.LogReplyEncoder;
+import io.venation.internal.codec.peer.LogResult;
+import io.venation.internal.codec.peer.LogRootReplyEncoder;
+import io.venation.internal.codec.peer.LogRootsReplyEncoder;
 import io.venation.receipt.Digest;
 import io.venation.session.ControlWriter;
 import io.venation.session.SessionException;

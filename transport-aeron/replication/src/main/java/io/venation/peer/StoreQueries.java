@@ -1,6 +1,6 @@
 package io.venation.peer;
 
-import io.venation.graph.DigestSet;
+import io.venation.graph.internal.DigestSet;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Digest;
 import io.venation.session.SessionException;

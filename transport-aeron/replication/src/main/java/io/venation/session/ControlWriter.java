@@ -2,10 +2,10 @@ package io.venation.session;
 
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
-import io.venation.codec.session.MessageHeaderEncoder;
-import io.venation.file.RawPath;
+import io.venation.file.internal.RawPath;
 import io.venation.hashing.Blake3;
 import io.venation.hashing.FrameKernels;
+import io.venation.internal.codec.session.MessageHeaderEncoder;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.sbe.MessageEncoderFlyweight;

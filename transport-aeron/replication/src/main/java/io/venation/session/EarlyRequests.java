@@ -1,9 +1,9 @@
 package io.venation.session;
 
-import io.venation.codec.session.MessageHeaderDecoder;
-import io.venation.codec.session.MessageHeaderEncoder;
-import io.venation.codec.session.OpenRequestDecoder;
-import io.venation.codec.session.OpenRequestEncoder;
+import io.venation.internal.codec.session.MessageHeaderDecoder;
+import io.venation.internal.codec.session.MessageHeaderEncoder;
+import io.venation.internal.codec.session.OpenRequestDecoder;
+import io.venation.internal.codec.session.OpenRequestEncoder;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.util.function.Consumer;

@@ -2,8 +2,8 @@ package io.venation.session;
 
 import io.aeron.Aeron;
 import io.venation.aeron.internal.connection.PeerConnection;
-import io.venation.codec.session.FailureCode;
-import io.venation.security.DatagramKeys;
+import io.venation.internal.codec.session.FailureCode;
+import io.venation.security.internal.DatagramKeys;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;

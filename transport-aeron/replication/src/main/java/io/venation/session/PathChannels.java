@@ -2,13 +2,13 @@ package io.venation.session;
 
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
-import io.venation.aeron.ChannelProfile;
 import io.venation.aeron.LineOptions;
+import io.venation.aeron.internal.ChannelProfile;
 import io.venation.aeron.internal.path.NetworkPaths;
-import io.venation.security.DatagramLayout;
+import io.venation.security.internal.DatagramLayout;
 import io.venation.security.internal.HostAddresses;
-import io.venation.tuning.ChannelLimits;
 import io.venation.tuning.Profile;
+import io.venation.tuning.internal.ChannelLimits;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 package io.venation.session;
 
 import io.aeron.Subscription;
-import io.venation.aeron.ChannelKeys;
 import io.venation.aeron.internal.connection.Access;
+import io.venation.aeron.internal.encryption.ChannelKeys;
 import io.venation.aeron.internal.path.NetworkPath;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.aeron.internal.path.PathState;

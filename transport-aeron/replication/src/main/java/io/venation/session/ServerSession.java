@@ -1,13 +1,15 @@
 package io.venation.session;
 
 import io.aeron.Image;
-import io.venation.aeron.ChannelProfile;
 import io.venation.aeron.EmbeddedDriver;
+import io.venation.aeron.internal.ChannelProfile;
 import io.venation.aeron.internal.path.NetworkPaths;
-import io.venation.codec.session.FailureCode;
-import io.venation.codec.session.MessageHeaderDecoder;
-import io.venation.codec.session.OpenReplyEncoder;
-import io.venation.codec.session.OpenRequestDecoder;
+import io.venation.internal.codec.session.FailureCode;
+import io.venation.internal.codec.session.MessageHeaderDecoder;
+import io.venation.internal.codec.session.OpenReplyEncoder;
+import io.venation.internal.codec.session.OpenRequestDecoder;
+import io.venation.session.internal.Protocol;
+import io.venation.session.internal.SessionHandler;
 import java.io.IOException;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;

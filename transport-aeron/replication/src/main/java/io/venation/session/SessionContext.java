@@ -1,8 +1,8 @@
 package io.venation.session;
 
 import io.aeron.Aeron;
-import io.venation.aeron.ChannelKeys;
 import io.venation.aeron.StreamTotals;
+import io.venation.aeron.internal.encryption.ChannelKeys;
 import io.venation.hashing.FrameKernels;
 import java.security.SecureRandom;
 import java.util.random.RandomGenerator;
@@ -63,7 +63,7 @@ public record SessionContext(
     }
 
     /**
-     * Returns the same context with new totals, which {@link io.venation.aeron.CounterMetrics} and AeronStat read.
+     * Returns the same context with new totals, which {@link io.venation.aeron.internal.CounterMetrics} and AeronStat read.
      *
      * @return the context.
      */

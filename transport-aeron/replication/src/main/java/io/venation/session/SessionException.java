@@ -1,6 +1,6 @@
 package io.venation.session;
 
-import io.venation.codec.session.FailureCode;
+import io.venation.internal.codec.session.FailureCode;
 import io.venation.store.FrameSourceException;
 
 /** Reports that a session has failed. The message is one line that tells the user what to do. */

@@ -1,14 +1,15 @@
 package io.venation.transfer;
 
-import io.venation.codec.transfer.ChangeCheckEncoder;
-import io.venation.codec.transfer.ChangeCheckReplyDecoder;
-import io.venation.file.EntryState;
-import io.venation.file.FileTreeWalk;
 import io.venation.file.OmittedEntries;
-import io.venation.file.RawPath;
-import io.venation.session.ControlText;
+import io.venation.file.internal.EntryState;
+import io.venation.file.internal.RawPath;
+import io.venation.file.internal.source.FileTreeWalk;
+import io.venation.internal.codec.transfer.ChangeCheckEncoder;
+import io.venation.internal.codec.transfer.ChangeCheckReplyDecoder;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
+import io.venation.session.internal.ControlText;
+import io.venation.transfer.internal.TransferFeature;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,7 +1,7 @@
 package io.venation.transfer;
 
 /**
- * Controls {@link TransferFeature#DELETE}.
+ * Controls {@code TransferFeature.DELETE}.
  *
  * @param guard selects the mistakes that the receiver refuses.
  * @param limit the largest number of entries to delete, or {@link #NO_LIMIT}. If more are surplus, the transfer is incomplete.

@@ -1,9 +1,9 @@
 package io.venation.transfer;
 
-import io.venation.codec.transfer.SymbolicLinkDecoder;
-import io.venation.file.RawPath;
-import io.venation.session.ControlText;
+import io.venation.file.internal.RawPath;
+import io.venation.internal.codec.transfer.SymbolicLinkDecoder;
 import io.venation.session.SessionException;
+import io.venation.session.internal.ControlText;
 import java.nio.ByteBuffer;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;

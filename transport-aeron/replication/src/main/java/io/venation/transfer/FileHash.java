@@ -1,6 +1,6 @@
 package io.venation.transfer;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.Blake3;
 import io.venation.hashing.FrameKernels;
 import org.agrona.concurrent.UnsafeBuffer;

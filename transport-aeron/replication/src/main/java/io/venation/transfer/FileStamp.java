@@ -1,6 +1,6 @@
 package io.venation.transfer;
 
-import io.venation.file.EntryState;
+import io.venation.file.internal.EntryState;
 import io.venation.file.internal.Fingerprint;
 
 /** Condenses the state of a file to 64 bits that change when the file changes. They guard against accidents, not against its owner. */

@@ -2,11 +2,11 @@ package io.venation.transfer;
 
 import io.venation.aeron.FrameBlock;
 import io.venation.aeron.FrameBlockHandler;
-import io.venation.aeron.FrameImage;
-import io.venation.codec.session.FailureCode;
-import io.venation.file.FileCommitter;
+import io.venation.aeron.internal.stream.FrameImage;
+import io.venation.file.internal.target.FileCommitter;
 import io.venation.hashing.FrameKernels;
-import io.venation.receipt.ReceiptChain;
+import io.venation.internal.codec.session.FailureCode;
+import io.venation.receipt.internal.ReceiptChain;
 import io.venation.seal.RejectReason;
 import io.venation.session.SessionException;
 import java.io.IOException;

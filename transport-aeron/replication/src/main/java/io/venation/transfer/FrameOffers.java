@@ -1,17 +1,17 @@
 package io.venation.transfer;
 
 import io.venation.aeron.FrameBatch;
-import io.venation.codec.session.FailureCode;
-import io.venation.codec.transfer.OfferEncoder;
-import io.venation.codec.transfer.OfferReplyDecoder;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
+import io.venation.internal.codec.session.FailureCode;
+import io.venation.internal.codec.transfer.OfferEncoder;
+import io.venation.internal.codec.transfer.OfferReplyDecoder;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
-import io.venation.session.ControlText;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
+import io.venation.session.internal.ControlText;
 import io.venation.store.FrameSource;
 
 /** Offers the frames of an {@link OfferWindow}, and sends those that the receiver requests. One thread: the sending agent. */

@@ -3,9 +3,9 @@ package io.venation.transfer;
 import io.aeron.Publication;
 import io.venation.aeron.FrameBatch;
 import io.venation.aeron.FramePublication;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
-import io.venation.receipt.ReceiptChain;
+import io.venation.receipt.internal.ReceiptChain;
 import io.venation.session.Session;
 
 /**

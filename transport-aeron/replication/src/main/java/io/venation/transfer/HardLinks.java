@@ -1,6 +1,6 @@
 package io.venation.transfer;
 
-import io.venation.file.EntryState;
+import io.venation.file.internal.EntryState;
 import java.util.HashMap;
 import java.util.Map;
 

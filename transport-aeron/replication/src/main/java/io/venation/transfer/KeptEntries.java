@@ -1,13 +1,14 @@
 package io.venation.transfer;
 
-import io.venation.codec.transfer.ExcludeEncoder;
-import io.venation.codec.transfer.KeepEncoder;
-import io.venation.codec.transfer.ScanEndEncoder;
-import io.venation.codec.transfer.ScanEntryEncoder;
-import io.venation.file.FileTreeWalk;
 import io.venation.file.OmittedEntries;
-import io.venation.file.RawPath;
+import io.venation.file.internal.RawPath;
+import io.venation.file.internal.source.FileTreeWalk;
+import io.venation.internal.codec.transfer.ExcludeEncoder;
+import io.venation.internal.codec.transfer.KeepEncoder;
+import io.venation.internal.codec.transfer.ScanEndEncoder;
+import io.venation.internal.codec.transfer.ScanEntryEncoder;
 import io.venation.session.Session;
+import io.venation.transfer.internal.TransferFeature;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

@@ -1,12 +1,12 @@
 package io.venation.transfer;
 
-import io.venation.codec.transfer.OfferReplyDecoder;
-import io.venation.file.LiveFile;
+import io.venation.file.internal.source.LiveFile;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
-import io.venation.object.FileChunks;
+import io.venation.internal.codec.transfer.OfferReplyDecoder;
+import io.venation.object.internal.FileChunks;
 import io.venation.session.Session;
 import io.venation.store.FrameSource;
 import java.lang.foreign.Arena;

@@ -1,7 +1,7 @@
 package io.venation.transfer;
 
-import io.venation.codec.session.MessageHeaderDecoder;
-import io.venation.codec.transfer.OfferReplyDecoder;
+import io.venation.internal.codec.session.MessageHeaderDecoder;
+import io.venation.internal.codec.transfer.OfferReplyDecoder;
 import io.venation.receipt.Digest;
 import java.io.IOException;
 import org.agrona.DirectBuffer;

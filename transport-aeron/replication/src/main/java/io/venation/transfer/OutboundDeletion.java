@@ -1,6 +1,7 @@
 package io.venation.transfer;
 
-import io.venation.codec.transfer.TransferRequestEncoder;
+import io.venation.internal.codec.transfer.TransferRequestEncoder;
+import io.venation.transfer.internal.TransferFeature;
 
 /** Applies the {@link DeleteOptions} of a sender in all its sessions. One thread: the sending agent. */
 final class OutboundDeletion {

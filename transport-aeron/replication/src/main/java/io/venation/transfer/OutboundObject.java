@@ -1,11 +1,11 @@
 package io.venation.transfer;
 
-import io.venation.codec.session.FailureCode;
-import io.venation.codec.transfer.ObjectEndEncoder;
-import io.venation.codec.transfer.OfferReplyDecoder;
 import io.venation.file.OmittedEntries;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
+import io.venation.internal.codec.session.FailureCode;
+import io.venation.internal.codec.transfer.ObjectEndEncoder;
+import io.venation.internal.codec.transfer.OfferReplyDecoder;
 import io.venation.receipt.Digest;
 import io.venation.session.Session;
 import io.venation.session.SessionException;

@@ -1,7 +1,7 @@
 package io.venation.transfer;
 
-import io.venation.file.OpenDirectory;
-import io.venation.file.TemporaryFiles;
+import io.venation.file.internal.OpenDirectory;
+import io.venation.file.internal.target.TemporaryFiles;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;

@@ -4,7 +4,7 @@ import io.venation.aeron.FrameBatch;
 import io.venation.aeron.VerifyPool;
 import io.venation.aeron.internal.AgentGate;
 import io.venation.aeron.internal.ClientGates;
-import io.venation.file.TemporaryFiles;
+import io.venation.file.internal.target.TemporaryFiles;
 import io.venation.internal.CallGate;
 import io.venation.internal.Closing;
 import io.venation.receipt.Suite;

@@ -3,6 +3,7 @@ package io.venation.transfer;
 import io.venation.security.Permission;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
+import io.venation.transfer.internal.TransferFeature;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.function.BiConsumer;

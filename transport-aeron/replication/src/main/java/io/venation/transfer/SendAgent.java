@@ -6,6 +6,7 @@ import io.venation.file.internal.CopiedModes;
 import io.venation.receipt.Suite;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
+import io.venation.transfer.internal.TransferFeature;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

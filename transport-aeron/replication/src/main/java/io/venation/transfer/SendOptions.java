@@ -1,8 +1,9 @@
 package io.venation.transfer;
 
-import io.venation.file.EntryState;
 import io.venation.file.OmittedEntries;
 import io.venation.file.SourceOptions;
+import io.venation.file.internal.EntryState;
+import io.venation.transfer.internal.TransferFeature;
 import java.util.Set;
 
 /**

@@ -1,7 +1,7 @@
 package io.venation.transfer;
 
-import io.venation.codec.session.FailureCode;
-import io.venation.file.EntryState;
+import io.venation.file.internal.EntryState;
+import io.venation.internal.codec.session.FailureCode;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionException;
 import java.util.concurrent.TimeUnit;

@@ -1,16 +1,16 @@
 package io.venation.transfer;
 
-import io.venation.graph.FrameReference;
-import io.venation.graph.FrameWalk;
 import io.venation.graph.NodeVisitor;
 import io.venation.graph.RootKind;
+import io.venation.graph.internal.FrameReference;
+import io.venation.graph.internal.FrameWalk;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.object.FrameFault;
-import io.venation.object.FrameLoader;
 import io.venation.object.ObjectFault;
 import io.venation.object.ReferenceKind;
-import io.venation.object.ReferenceVisitor;
+import io.venation.object.internal.FrameLoader;
+import io.venation.object.internal.ReferenceVisitor;
 import io.venation.receipt.Digest;
 import io.venation.session.SessionException;
 import io.venation.store.FrameSource;

@@ -1,7 +1,8 @@
 package io.venation.transfer;
 
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.session.Session;
+import io.venation.transfer.internal.TransferFeature;
 import java.util.Set;
 
 /**

@@ -1,7 +1,7 @@
 package io.venation.transfer;
 
-import io.venation.codec.transfer.TransferRequestEncoder;
-import io.venation.session.Protocol;
+import io.venation.internal.codec.transfer.TransferRequestEncoder;
+import io.venation.session.internal.Protocol;
 
 /** Defines the protocol that moves files and objects from a sender to a receiver. */
 final class TransferProtocol {

@@ -1,6 +1,6 @@
 package io.venation.transfer;
 
-import io.venation.file.SourcePaths;
+import io.venation.file.internal.source.SourcePaths;
 import io.venation.receipt.Digest;
 import io.venation.store.FrameSource;
 import java.nio.file.Path;

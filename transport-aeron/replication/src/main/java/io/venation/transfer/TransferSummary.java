@@ -1,7 +1,7 @@
 package io.venation.transfer;
 
-import io.venation.codec.session.FailureCode;
 import io.venation.hashing.FrameKernels;
+import io.venation.internal.codec.session.FailureCode;
 import io.venation.receipt.Digest;
 import io.venation.session.PathStatus;
 import io.venation.session.SessionException;

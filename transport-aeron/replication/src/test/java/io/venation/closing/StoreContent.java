@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.graph.DigestSet;
+import io.venation.graph.internal.DigestSet;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
 import io.venation.object.ObjectReader;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.venation.file.internal.RawPath;
 import io.venation.file.internal.target.DirectoryHandle;
 import io.venation.transfer.TestLink;
 import io.venation.transfer.TreeComparison;

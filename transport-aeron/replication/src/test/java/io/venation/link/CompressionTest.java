@@ -18,7 +18,7 @@ import io.venation.message.internal.BlockWriter;
 import io.venation.message.internal.MessageEncoder;
 import io.venation.message.internal.StreamEnd;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameSealer;
+import io.venation.seal.internal.FrameSealer;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationTargetException;

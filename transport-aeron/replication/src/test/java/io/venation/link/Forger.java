@@ -1,16 +1,16 @@
 package io.venation.link;
 
-import io.venation.codec.link.FollowRequestDecoder;
-import io.venation.codec.link.LaneEndDecoder;
-import io.venation.codec.link.LaneSwitchEncoder;
-import io.venation.codec.session.MessageHeaderDecoder;
+import io.venation.internal.codec.link.FollowRequestDecoder;
+import io.venation.internal.codec.link.LaneEndDecoder;
+import io.venation.internal.codec.link.LaneSwitchEncoder;
+import io.venation.internal.codec.session.MessageHeaderDecoder;
 import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.Lineage;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.SiteFacts;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
-import io.venation.session.SessionHandler;
+import io.venation.session.internal.SessionHandler;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;

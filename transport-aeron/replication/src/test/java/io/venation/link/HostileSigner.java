@@ -3,14 +3,14 @@ package io.venation.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.codec.link.SignedHeadDecoder;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
+import io.venation.internal.codec.link.SignedHeadDecoder;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
-import io.venation.journal.SegmentFiles;
-import io.venation.journal.SegmentHeader;
+import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.link.internal.proof.HeadSigner;
 import io.venation.link.internal.proof.SignedHead;
 import io.venation.link.internal.proof.SignedHeads;

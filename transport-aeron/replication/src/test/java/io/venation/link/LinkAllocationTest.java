@@ -11,7 +11,7 @@ import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.Retention;
-import io.venation.journal.SegmentHeader;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.receipt.Suite;
 import io.venation.session.SessionContext;

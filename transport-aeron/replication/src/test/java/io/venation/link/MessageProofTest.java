@@ -8,7 +8,7 @@ import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
-import io.venation.journal.SegmentHeader;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.link.internal.proof.HeadSigner;
 import io.venation.message.MessageLimits;
 import io.venation.receipt.Suite;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.link.internal.wire.PathWatch;
 import io.venation.link.internal.wire.StallWatch;
 import io.venation.link.internal.write.Originals;

@@ -10,12 +10,12 @@ import io.venation.SmallDisk;
 import io.venation.aeron.FreePort;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalDirectory;
-import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
 import io.venation.journal.internal.Alert;
-import io.venation.journal.internal.Epoch;
-import io.venation.journal.internal.Role;
+import io.venation.journal.internal.JournalDirectory;
+import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SiteRole;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.link.internal.aeron.SitePlan;
 import io.venation.link.internal.site.Promotion;
@@ -289,7 +289,7 @@ final class ThreeSitesTest extends LinkSites {
             assertTrue(refusal.contains("because the disk is full"), refusal);
             assertFalse(refusal.contains("--force"), refusal);
             Files.delete(disk.resolve("filler"));
-            assertEquals(Epoch.Cause.SWITCHOVER, promote("b", true).epoch().cause());
+            assertEquals(StreamEpoch.Cause.SWITCHOVER, promote("b", true).epoch().cause());
             assertEquals(read("a/s"), read("b/s"));
         } finally {
             SmallDisk.unmount(disk);
@@ -394,7 +394,7 @@ final class ThreeSitesTest extends LinkSites {
         start("b", "a");
         final Promotion.Result result = promote("b", false);
 
-        assertEquals(Epoch.Cause.SWITCHOVER, result.epoch().cause());
+        assertEquals(StreamEpoch.Cause.SWITCHOVER, result.epoch().cause());
         assertTrue(result.warnings().getFirst().startsWith("a cannot follow this site"), result::toString);
     }
 
@@ -418,7 +418,7 @@ final class ThreeSitesTest extends LinkSites {
 
         assertTrue(refusal.contains("a has other frames than this site"), refusal);
         assertEquals(
-                new Role.Original(), at("restored", control -> control.state().role()));
+                new SiteRole.Original(), at("restored", control -> control.state().role()));
         assertEquals(
                 List.of("a has other frames than this site, before frame 4. They are given up"),
                 promote("b", true).warnings());

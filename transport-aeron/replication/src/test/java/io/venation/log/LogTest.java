@@ -10,7 +10,7 @@ import io.venation.SmallDisk;
 import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.Retention;
-import io.venation.journal.SegmentHeader;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
 import io.venation.link.LinkMessageReader;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.venation.MemoryFolder;
 import io.venation.TestJvm;
 import io.venation.link.HostileSigner;
-import io.venation.security.HostileInput;
+import io.venation.security.internal.HostileInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

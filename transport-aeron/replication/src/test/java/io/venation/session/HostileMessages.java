@@ -3,7 +3,7 @@ package io.venation.session;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.link.internal.ZstdCodec;
 import io.venation.message.MessageLimits;
 import io.venation.message.internal.BlockReader;

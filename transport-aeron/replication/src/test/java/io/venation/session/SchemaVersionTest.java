@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.codec.transfer.FileBeginDecoder;
-import io.venation.codec.transfer.FileBeginEncoder;
-import io.venation.codec.transfer.MessageHeaderDecoder;
-import io.venation.codec.transfer.MessageHeaderEncoder;
+import io.venation.internal.codec.transfer.FileBeginDecoder;
+import io.venation.internal.codec.transfer.FileBeginEncoder;
+import io.venation.internal.codec.transfer.MessageHeaderDecoder;
+import io.venation.internal.codec.transfer.MessageHeaderEncoder;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +64,7 @@ class SchemaVersionTest {
                 .replace(
                         " version=\"" + FileBeginEncoder.SCHEMA_VERSION + "\"\n",
                         " version=\"" + NEWER_VERSION + "\"\n")
-                .replace("io.venation.codec.transfer", "newer");
+                .replace("io.venation.internal.codec.transfer", "newer");
         final InputSource source = new InputSource(new StringReader(changed));
         source.setSystemId(file.toUri().toString());
         final Ir ir = new IrGenerator()

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.SmallProfile;
 import io.venation.file.OmittedEntries;
+import io.venation.transfer.internal.TransferFeature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

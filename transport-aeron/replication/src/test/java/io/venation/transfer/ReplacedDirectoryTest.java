@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.venation.SmallProfile;
 import io.venation.file.FileTreeException;
 import io.venation.file.FileTreeImporter;
-import io.venation.file.FileTreeRestorer;
+import io.venation.file.internal.target.FileTreeRestorer;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;

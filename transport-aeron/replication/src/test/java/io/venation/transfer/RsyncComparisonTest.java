@@ -9,6 +9,7 @@ import io.venation.SmallProfile;
 import io.venation.file.Excludes;
 import io.venation.file.OmittedEntries;
 import io.venation.file.SourceOptions;
+import io.venation.transfer.internal.TransferFeature;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

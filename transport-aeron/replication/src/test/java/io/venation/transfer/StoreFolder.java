@@ -1,6 +1,6 @@
 package io.venation.transfer;
 
-import io.venation.file.FileTreeRestorer;
+import io.venation.file.internal.target.FileTreeRestorer;
 import io.venation.hashing.Kernels;
 import io.venation.object.DirectoryLimits;
 import io.venation.object.DirectoryReader;

@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.SmallProfile;
 import io.venation.file.FileTreeException;
-import io.venation.file.TargetFileTree;
+import io.venation.file.internal.target.TargetFileTree;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
 import io.venation.object.ByteName;
 import io.venation.object.DirectoryEntry;
-import io.venation.object.DirectoryWriter;
 import io.venation.object.ObjectWriter;
+import io.venation.object.internal.DirectoryWriter;
 import io.venation.store.MemoryFrameStore;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -16,6 +16,7 @@ import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.store.FrameSource;
 import io.venation.store.MappedFrameStore;
+import io.venation.transfer.internal.TransferFeature;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.venation.SmallProfile;
-import io.venation.file.FileTreeScan;
 import io.venation.file.SourceOptions;
+import io.venation.file.internal.source.FileTreeScan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

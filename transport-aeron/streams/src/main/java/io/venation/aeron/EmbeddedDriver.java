@@ -11,12 +11,15 @@ import io.venation.aeron.internal.ClientGates;
 import io.venation.aeron.internal.congestion.LineFigures;
 import io.venation.aeron.internal.driver.DriverSettings;
 import io.venation.aeron.internal.driver.RunningDriver;
+import io.venation.aeron.internal.encryption.ChannelNodes;
 import io.venation.aeron.internal.encryption.StreamGates;
 import io.venation.aeron.internal.idle.DriverIdleStrategy;
-import io.venation.frame.JvmFlags;
+import io.venation.aeron.internal.idle.WorkSignal;
+import io.venation.aeron.internal.path.LineStatus;
+import io.venation.frame.internal.JvmFlags;
 import io.venation.internal.CallGate;
-import io.venation.security.DatagramKeys;
-import io.venation.security.DatagramPeer;
+import io.venation.security.internal.DatagramKeys;
+import io.venation.security.internal.DatagramPeer;
 import io.venation.tuning.Profile;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -102,7 +105,7 @@ public final class EmbeddedDriver implements AutoCloseable {
      *
      * @param options   for streams to other machines.
      * @param silenceNs after which a stream ends, {@link #LOCAL_SILENCE_NS} or {@link #LINE_SILENCE_NS}.
-     * @param keys      for channels with {@link ChannelKeys}.
+     * @param keys      for channels with {@code ChannelKeys}.
      * @param nodes     of the network, for all other channels; null to encrypt none of them.
      * @return the running driver.
      * @throws IOException if there is no space for its files.
@@ -214,7 +217,7 @@ public final class EmbeddedDriver implements AutoCloseable {
     }
 
     /**
-     * Returns the keys for encrypted channels, see {@link ChannelKeys}.
+     * Returns the keys for encrypted channels, see {@code ChannelKeys}.
      *
      * @return the keys, which any thread can change.
      */

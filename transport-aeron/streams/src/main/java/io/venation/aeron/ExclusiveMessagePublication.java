@@ -7,7 +7,7 @@ import io.venation.message.MessagePublisher;
 import io.venation.message.internal.ExclusiveSender;
 import io.venation.message.internal.MessageEncoder;
 import io.venation.message.internal.StreamEnd;
-import io.venation.seal.FrameSealer;
+import io.venation.seal.internal.FrameSealer;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;

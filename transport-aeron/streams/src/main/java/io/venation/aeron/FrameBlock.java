@@ -1,8 +1,8 @@
 package io.venation.aeron;
 
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
@@ -21,13 +21,13 @@ public final class FrameBlock {
     private int receiptStride;
     private long position;
 
-    FrameBlock(final int capacity, final int sessionId) {
+    public FrameBlock(final int capacity, final int sessionId) {
         frames = new FrameView[capacity];
         byteBuffers = new ByteBuffer[capacity];
         Arrays.setAll(frames, i -> new FrameView(sessionId));
     }
 
-    void wrap(
+    public void wrap(
             final UnsafeBuffer log,
             final int headerOffset,
             final int count,

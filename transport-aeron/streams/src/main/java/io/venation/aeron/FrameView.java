@@ -1,7 +1,7 @@
 package io.venation.aeron;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -33,7 +33,7 @@ public final class FrameView {
         this(0);
     }
 
-    FrameView(final int sessionId) {
+    public FrameView(final int sessionId) {
         this.sessionId = sessionId;
     }
 
@@ -47,7 +47,7 @@ public final class FrameView {
     }
 
     /** Moves to the frame whose 32-byte header starts at an offset of an off-heap buffer. */
-    void wrap(final UnsafeBuffer log, final int headerOffset) {
+    public void wrap(final UnsafeBuffer log, final int headerOffset) {
         frame.wrap(log, headerOffset + PAYLOAD_OFFSET, LatticeFrame.LENGTH);
     }
 

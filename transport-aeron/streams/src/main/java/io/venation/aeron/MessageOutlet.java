@@ -7,7 +7,7 @@ import io.venation.aeron.internal.AeronClients;
 import io.venation.aeron.internal.stream.MessageTotals;
 import io.venation.aeron.internal.stream.PlaneClient;
 import io.venation.aeron.internal.stream.StreamCounters;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.message.internal.FrameOutlet;
 import io.venation.message.internal.MessageEncoder;
 import io.venation.message.internal.MessageLayout;

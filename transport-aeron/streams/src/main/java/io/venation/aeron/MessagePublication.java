@@ -11,7 +11,7 @@ import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.MessageSender;
 import io.venation.message.internal.SendingThread;
 import io.venation.message.internal.StreamEnd;
-import io.venation.seal.FrameSealer;
+import io.venation.seal.internal.FrameSealer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
 

@@ -2,6 +2,7 @@ package io.venation.aeron;
 
 import io.aeron.Subscription;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
+import io.venation.aeron.internal.stream.FrameImage;
 import io.venation.aeron.internal.stream.MessageTotals;
 import io.venation.aeron.internal.stream.StreamCounters;
 import io.venation.message.ControlledMessageHandler;

@@ -2,12 +2,12 @@ package io.venation.aeron;
 
 import io.aeron.Aeron;
 import io.aeron.driver.ThreadingMode;
-import io.venation.frame.C768Schedule;
+import io.venation.frame.internal.C768Schedule;
 import io.venation.message.MessageLimits;
 import io.venation.receipt.Suite;
-import io.venation.tuning.ChannelLimits;
 import io.venation.tuning.Profile;
-import io.venation.tuning.SocketBuffers;
+import io.venation.tuning.internal.ChannelLimits;
+import io.venation.tuning.internal.SocketBuffers;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -529,7 +529,7 @@ public final class PlaneContext implements Cloneable {
 
     /**
      * Returns whether channels to and from other machines may be open to everyone there. Otherwise the plane refuses
-     * them, unless they are encrypted with {@link ChannelKeys}.
+     * them, unless they are encrypted with {@code ChannelKeys}.
      *
      * @return false by default.
      */

@@ -2,7 +2,7 @@ package io.venation.aeron;
 
 import io.venation.aeron.internal.stream.KernelTask;
 import io.venation.aeron.internal.stream.KernelWorkers;
-import io.venation.seal.FrameSealer;
+import io.venation.seal.internal.FrameSealer;
 import java.util.Arrays;
 import java.util.function.Supplier;
 

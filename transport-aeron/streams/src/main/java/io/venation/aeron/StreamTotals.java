@@ -9,7 +9,7 @@ import io.venation.seal.RejectReason;
  */
 public final class StreamTotals {
     /** The labels of the counters have this text instead of the name of a stream. */
-    static final String NAME = "all sessions";
+    public static final String NAME = "all sessions";
 
     final PublicationCounters sent;
     final SubscriptionCounters received;
@@ -34,7 +34,7 @@ public final class StreamTotals {
         sent.backPressure();
     }
 
-    /** Counts one verification of {@code frameCount} ≥ 1 frames that have arrived without a {@link FrameImage}. */
+    /** Counts one verification of {@code frameCount} ≥ 1 frames that have arrived without a {@code FrameImage}. */
     public void countVerified(final int frameCount, final int goodCount, final long payloadBytes) {
         received.verified(frameCount, goodCount, payloadBytes);
     }

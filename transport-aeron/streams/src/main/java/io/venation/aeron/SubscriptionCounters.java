@@ -42,7 +42,7 @@ public final class SubscriptionCounters implements AutoCloseable {
 
     private final StreamCounters counters;
 
-    SubscriptionCounters(final StreamTotals totals) {
+    public SubscriptionCounters(final StreamTotals totals) {
         counters = new StreamCounters(NAMES.length, totals == null ? null : totals.received.counters);
     }
 
@@ -61,7 +61,7 @@ public final class SubscriptionCounters implements AutoCloseable {
     }
 
     /** Adds the value of an Aeron counter, if it is one of these and a metric. */
-    static void addTo(final Samples samples, final int typeId, final Map<String, String> labels, final long value) {
+    public static void addTo(final Samples samples, final int typeId, final Map<String, String> labels, final long value) {
         final int index = typeId - TYPE_ID;
         if (index == VERIFIED || index == BYTES) {
             samples.add(index == BYTES ? Metric.VERIFIED_BYTES_TOTAL : Metric.VERIFIED_FRAMES_TOTAL, labels, value);
@@ -76,17 +76,17 @@ public final class SubscriptionCounters implements AutoCloseable {
         }
     }
 
-    void verified(final int frameCount, final int goodCount, final long bytes) {
+    public void verified(final int frameCount, final int goodCount, final long bytes) {
         counters.add(BATCHES + StreamCounters.bucket(frameCount), 1);
         counters.add(VERIFIED, goodCount);
         counters.add(BYTES, bytes);
     }
 
-    void unverified(final VerifyMode mode, final int frameCount) {
+    public void unverified(final VerifyMode mode, final int frameCount) {
         counters.add(mode == VerifyMode.DEFERRED ? DEFERRED : UNVERIFIED, frameCount);
     }
 
-    void rejected(final RejectReason reason) {
+    public void rejected(final RejectReason reason) {
         counters.add(REJECTED + reason.code() - 1, 1);
     }
 

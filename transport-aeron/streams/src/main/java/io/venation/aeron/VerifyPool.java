@@ -10,7 +10,7 @@ import io.venation.aeron.internal.stream.KernelWorkers;
  * <p>Only one thread may poll with a pool. Allocates nothing after construction.
  */
 public final class VerifyPool implements AutoCloseable {
-    final KernelWorkers workers;
+    public final KernelWorkers workers;
 
     /**
      * Starts the workers.

@@ -16,8 +16,8 @@
  * </pre>
  *
  * <p>The {@link io.venation.aeron.EmbeddedDriver} of a plane protects itself from hostile datagrams. It paces and repairs the streams between
- * machines, and encrypts the channels that have {@link io.venation.aeron.ChannelKeys}. In the driver of a node of a network, {@link
- * io.venation.aeron.ChannelNodes} does the same for all other channels, for example those of Aeron Cluster.
+ * machines, and encrypts the channels that have {@link io.venation.aeron.internal.encryption.ChannelKeys}. In the driver of a node of a network, {@link
+ * io.venation.aeron.internal.encryption.ChannelNodes} does the same for all other channels, for example those of Aeron Cluster.
  *
  * <p>Results ≥ 0 are stream positions. Negative results are Aeron's codes. Each end of a stream belongs to one thread, except for a {@code
  * MessagePublication}. Frames and blocks are flyweights, valid only inside a claim or a callback. No method allocates per frame.

@@ -131,7 +131,7 @@ public final class KeyDirectory {
     }
 
     /** Returns the key as {@link #key} does. The caller has called that method before. */
-    synchronized NodeKey currentKey() {
+    public synchronized NodeKey currentKey() {
         try {
             return read();
         } catch (final IOException e) {

@@ -20,7 +20,7 @@ public final class NodeId {
     private static final int DIGIT_BITS = 5;
     private static final int GROUP_LENGTH = 4;
     /** Bytes of an id. */
-    static final int LENGTH = 32;
+    public static final int LENGTH = 32;
 
     private static final int KEY_LENGTH = 32;
     private static final int CHECK_LENGTH = 3;
@@ -45,7 +45,7 @@ public final class NodeId {
      * @return the id.
      * @throws IllegalArgumentException if it is not an Ed25519 key.
      */
-    static NodeId of(final PublicKey key) {
+    public static NodeId of(final PublicKey key) {
         return of(bytes(key));
     }
 
@@ -141,7 +141,7 @@ public final class NodeId {
     }
 
     /** Returns a copy of the 32 bytes. */
-    byte[] bytes() {
+    public byte[] bytes() {
         return bytes.clone();
     }
 

@@ -27,7 +27,7 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
  */
 public final class NodeKey {
     private static final String ALIAS = "node";
-    static final String ALGORITHM = "Ed25519";
+    public static final String ALGORITHM = "Ed25519";
     private static final String STORE_TYPE = "PKCS12";
     /** The JDK's TLS accepts 8 certificates from a client. */
     private static final int CERTIFICATE_LIMIT = 8;
@@ -172,7 +172,7 @@ public final class NodeKey {
         return privateKey;
     }
 
-    X509Certificate[] certificates() {
+    public X509Certificate[] certificates() {
         return certificates.clone();
     }
 

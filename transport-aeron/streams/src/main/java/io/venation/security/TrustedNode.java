@@ -150,7 +150,7 @@ public record TrustedNode(String name, NodeId id, List<Permission> permissions, 
                         .collect(Collectors.joining(","));
     }
 
-    TrustedNode withId(final NodeId newId) {
+    public TrustedNode withId(final NodeId newId) {
         return new TrustedNode(name, newId, permissions, address);
     }
 

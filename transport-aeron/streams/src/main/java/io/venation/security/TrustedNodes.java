@@ -94,7 +94,7 @@ public final class TrustedNodes {
     }
 
     /** Returns why a connection to a removed node ends. An invalid line may be the cause. */
-    String removal(final String name) {
+    public String removal(final String name) {
         return name + " is no longer trusted here" + (faults().isEmpty() ? "" : ": " + faults().getFirst());
     }
 
@@ -213,7 +213,7 @@ public final class TrustedNodes {
     }
 
     /** Returns whether a node is a member of a network. */
-    boolean isMember(final NodeId id) {
+    public boolean isMember(final NodeId id) {
         return members.contains(id) || isMember(find(id));
     }
 
@@ -228,7 +228,7 @@ public final class TrustedNodes {
     }
 
     /** Replaces the line of a node. */
-    TrustedNodes replace(final TrustedNode old, final TrustedNode node) {
+    public TrustedNodes replace(final TrustedNode old, final TrustedNode node) {
         return new TrustedNodes(lines.stream()
                 .map(line -> old.equals(line.node()) ? line.with(node) : line.withoutRepetitionOf(old))
                 .toList());

@@ -7,6 +7,7 @@ import io.aeron.driver.MediaDriver;
 import io.venation.MemoryFolder;
 import io.venation.TestJvm;
 import io.venation.aeron.internal.AeronLibrary;
+import io.venation.aeron.internal.stream.FrameImage;
 import io.venation.transfer.Turns;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.constantpool.MemberRefEntry;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.venation.MemoryFolder;
 import io.venation.SmallProfile;
 import io.venation.TestJvm;
+import io.venation.aeron.internal.encryption.ChannelKeys;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.venation.aeron.internal.repair.ParityLayout;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptFlyweight;
 import io.venation.seal.RejectReason;

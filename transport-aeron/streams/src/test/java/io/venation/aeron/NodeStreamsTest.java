@@ -4,9 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
-import io.venation.security.DatagramKeys;
-import io.venation.security.DatagramPeer;
+import io.venation.aeron.internal.encryption.ChannelNodes;
 import io.venation.security.SharedSecret;
+import io.venation.security.internal.DatagramKeys;
+import io.venation.security.internal.DatagramPeer;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -16,7 +16,7 @@ import io.venation.aeron.internal.idle.SocketWait;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.aeron.internal.receive.ReceiveGuard;
 import io.venation.aeron.internal.receive.ReceiveMemory;
-import io.venation.security.DatagramKeys;
+import io.venation.security.internal.DatagramKeys;
 import io.venation.transfer.Turns;
 import io.venation.tuning.Profile;
 import java.io.IOException;

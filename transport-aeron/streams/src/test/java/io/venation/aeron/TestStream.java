@@ -1,11 +1,12 @@
 package io.venation.aeron;
 
 import io.aeron.ExclusivePublication;
+import io.venation.aeron.internal.ChannelProfile;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameSealer;
+import io.venation.seal.internal.FrameSealer;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import org.agrona.BufferUtil;

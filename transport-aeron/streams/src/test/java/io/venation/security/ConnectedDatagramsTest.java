@@ -6,6 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.security.internal.ConnectionHandler;
+import io.venation.security.internal.ConnectionKeys;
+import io.venation.security.internal.DatagramCipher;
+import io.venation.security.internal.DatagramKeys;
+import io.venation.security.internal.DatagramPeer;
+import io.venation.security.internal.KeyNumbers;
+import io.venation.security.internal.SecureClient;
+import io.venation.security.internal.SecureListener;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

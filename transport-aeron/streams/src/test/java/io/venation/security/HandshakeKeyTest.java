@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.venation.security.internal.OwnCertificate;
 import java.security.PrivateKey;
 import java.security.Signature;
 import org.junit.jupiter.api.Test;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.TestJvm;
+import io.venation.security.internal.SecureListener;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.Charset;

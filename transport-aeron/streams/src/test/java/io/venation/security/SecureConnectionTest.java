@@ -12,6 +12,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.FreePort;
 import io.venation.security.RecordedConnection.Ready;
+import io.venation.security.internal.ConnectionKeys;
+import io.venation.security.internal.EarlySocket;
+import io.venation.security.internal.KeyNumbers;
+import io.venation.security.internal.OpenHandshakes;
+import io.venation.security.internal.OwnCertificate;
+import io.venation.security.internal.PeerCheck;
+import io.venation.security.internal.SecureClient;
+import io.venation.security.internal.SecureConnection;
+import io.venation.security.internal.SecureListener;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -1,6 +1,6 @@
 package io.venation.bench.internal.commit;
 
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;

@@ -1,9 +1,9 @@
 package io.venation.bench.internal.kernel;
 
 import io.venation.bench.internal.measure.Machine;
-import io.venation.cli.Console;
-import io.venation.cli.Json;
-import io.venation.cli.VenationCommand;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.VenationCommand;
+import io.venation.cli.internal.text.Json;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import java.io.IOException;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
         name = "kernels",
         description = "Measure the hash kernels and other libraries, each in its own JVM (about 5 minutes).")
 public final class BenchKernelsCommand implements VenationCommand {
-    static final int BATCH = FrameBatch.COUNT;
+    static final int BATCH = SealedBatch.COUNT;
     static final String OFFICIAL_BLAKE3 = "official-c";
     static final String XKCP_SHA3 = "xkcp-times8";
     static final List<String> JAVA_PEERS = List.of("peer:commons-codec", "peer:bouncycastle");

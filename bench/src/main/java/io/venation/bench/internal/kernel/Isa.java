@@ -1,7 +1,7 @@
 package io.venation.bench.internal.kernel;
 
-import io.venation.nativehash.NativeHash;
-import io.venation.nativehash.NativeLibrary;
+import io.venation.nativehash.internal.NativeHash;
+import io.venation.nativehash.internal.NativeLibrary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -3,11 +3,11 @@ package io.venation.bench.internal.kernel;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.hashing.R96Rule;
-import io.venation.nativehash.NativeHash;
-import io.venation.nativehash.NativeLibrary;
-import io.venation.receipt.ReceiptChain;
+import io.venation.nativehash.internal.NativeHash;
+import io.venation.nativehash.internal.NativeLibrary;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameSealer;
+import io.venation.receipt.internal.ReceiptChain;
+import io.venation.seal.internal.FrameSealer;
 import java.io.ByteArrayOutputStream;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -48,10 +48,10 @@ public class KernelBenchmark {
     @Param("16")
     public int batch;
 
-    private final FrameBatch frames = new FrameBatch();
+    private final SealedBatch frames = new SealedBatch();
     private final MemorySegment outputs =
-            Arena.global().allocate((long) FrameBatch.COUNT * FrameKernels.HISTOGRAM_LENGTH, 64);
-    private final int[] payloadLengths = new int[FrameBatch.COUNT];
+            Arena.global().allocate((long) SealedBatch.COUNT * FrameKernels.HISTOGRAM_LENGTH, 64);
+    private final int[] payloadLengths = new int[SealedBatch.COUNT];
     private FrameKernels kernels;
     private FrameSealer sealer;
     private ReceiptChain chain;
@@ -91,33 +91,33 @@ public class KernelBenchmark {
             case RECEIPT_CHAIN -> this::receiptChain;
         };
         outputs.fill((byte) 0);
-        for (int i = 0; i < FrameBatch.COUNT; i++) {
+        for (int i = 0; i < SealedBatch.COUNT; i++) {
             frames.beforeFrame(i).fill((byte) 0);
         }
         call.run();
         final ByteArrayOutputStream answer = new ByteArrayOutputStream();
         answer.writeBytes(outputs.toArray(ValueLayout.JAVA_BYTE));
         answer.writeBytes(chain.head());
-        for (int i = 0; i < FrameBatch.COUNT; i++) {
+        for (int i = 0; i < SealedBatch.COUNT; i++) {
             answer.writeBytes(frames.beforeFrame(i).toArray(ValueLayout.JAVA_BYTE));
         }
         return answer.toByteArray();
     }
 
     private void blake3() {
-        kernels.blake3(frames.frames(), FrameBatch.STRIDE, batch, outputs.address(), FrameKernels.DIGEST_LENGTH);
+        kernels.blake3(frames.frames(), SealedBatch.STRIDE, batch, outputs.address(), FrameKernels.DIGEST_LENGTH);
     }
 
     private void blake3Keyed() {
         final long key = frames.frames();
         kernels.blake3Keyed(
-                key, frames.frames(), FrameBatch.STRIDE, batch, outputs.address(), FrameKernels.DIGEST_LENGTH);
+                key, frames.frames(), SealedBatch.STRIDE, batch, outputs.address(), FrameKernels.DIGEST_LENGTH);
     }
 
     private void sha3() {
         kernels.sha3(
                 frames.frames(),
-                FrameBatch.STRIDE,
+                SealedBatch.STRIDE,
                 FrameKernels.FRAME_LENGTH,
                 batch,
                 outputs.address(),
@@ -125,20 +125,20 @@ public class KernelBenchmark {
     }
 
     private void r96() {
-        kernels.r96Histograms(R96Rule.MOD96, frames.frames(), FrameBatch.STRIDE, batch, outputs.address());
+        kernels.r96Histograms(R96Rule.MOD96, frames.frames(), SealedBatch.STRIDE, batch, outputs.address());
     }
 
     private void seal() {
-        sealer.seal(frames.sealedFrames(), FrameBatch.STRIDE, batch, 0, payloadLengths);
+        sealer.seal(frames.sealedFrames(), SealedBatch.STRIDE, batch, 0, payloadLengths);
     }
 
     private void sealAndChain() {
         seal();
-        chain.append(frames.receipts(), FrameBatch.STRIDE, batch);
+        chain.append(frames.receipts(), SealedBatch.STRIDE, batch);
     }
 
     private void receiptIds() {
-        kernels.receiptIds(frames.receipts(), FrameBatch.STRIDE, batch, outputs.address());
+        kernels.receiptIds(frames.receipts(), SealedBatch.STRIDE, batch, outputs.address());
     }
 
     private void receiptChain() {

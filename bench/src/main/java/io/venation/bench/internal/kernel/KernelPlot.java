@@ -1,7 +1,7 @@
 package io.venation.bench.internal.kernel;
 
 import io.venation.bench.internal.measure.Svg;
-import io.venation.cli.Json;
+import io.venation.cli.internal.text.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.venation.bench.internal.kernel;
 
 import io.venation.bench.internal.measure.Figures;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.Interruption;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameSealer;
+import io.venation.seal.internal.FrameSealer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -83,10 +83,10 @@ public final class SealScaling {
 
     /** Seals the frames of one thread. */
     private static final class Sealing {
-        private final FrameBatch frames = new FrameBatch();
+        private final SealedBatch frames = new SealedBatch();
         private final FrameKernels kernels = Kernels.select();
         private final FrameSealer sealer = new FrameSealer(kernels, Suite.DEFAULT, false);
-        private final int[] payloadLengths = new int[FrameBatch.COUNT];
+        private final int[] payloadLengths = new int[SealedBatch.COUNT];
 
         Sealing() {
             Arrays.fill(payloadLengths, FrameKernels.FRAME_LENGTH);
@@ -94,8 +94,8 @@ public final class SealScaling {
 
         /** Seals all frames and returns the number of bytes. */
         long seal() {
-            sealer.seal(frames.sealedFrames(), FrameBatch.STRIDE, FrameBatch.COUNT, 0, payloadLengths);
-            return (long) FrameBatch.COUNT * FrameKernels.FRAME_LENGTH;
+            sealer.seal(frames.sealedFrames(), SealedBatch.STRIDE, SealedBatch.COUNT, 0, payloadLengths);
+            return (long) SealedBatch.COUNT * FrameKernels.FRAME_LENGTH;
         }
     }
 }

@@ -3,7 +3,7 @@ package io.venation.bench.internal.lan;
 import io.venation.bench.internal.measure.Check;
 import io.venation.bench.internal.message.ClassPath;
 import io.venation.bench.internal.message.RatioTable;
-import io.venation.cli.ChildJvm;
+import io.venation.cli.internal.process.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

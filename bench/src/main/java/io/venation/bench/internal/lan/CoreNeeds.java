@@ -2,7 +2,7 @@ package io.venation.bench.internal.lan;
 
 import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.ProcessorTimes;
-import io.venation.cli.Json;
+import io.venation.cli.internal.text.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;

@@ -6,7 +6,7 @@ import io.venation.bench.internal.wan.EmulatedLine;
 import io.venation.bench.internal.wan.EmulatedLine.Command;
 import io.venation.bench.internal.wan.EmulatedLine.Site;
 import io.venation.bench.internal.wan.SiteKeys;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.Interruption;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,16 +1,16 @@
 package io.venation.bench.internal.lan;
 
-import io.venation.aeron.ChannelProfile;
 import io.venation.aeron.FrameBatch;
+import io.venation.aeron.internal.ChannelProfile;
 import io.venation.bench.internal.measure.Check;
 import io.venation.bench.internal.message.Payload;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.Kernels;
-import io.venation.nativehash.SystemCipher;
+import io.venation.nativehash.internal.SystemCipher;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameSealer;
 import io.venation.seal.FrameVerifier;
+import io.venation.seal.internal.FrameSealer;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,20 +1,20 @@
 package io.venation.bench.internal.lan;
 
-import io.venation.aeron.ChannelKeys;
 import io.venation.aeron.FrameBatch;
 import io.venation.aeron.FrameHandler;
 import io.venation.aeron.FramePublication;
 import io.venation.aeron.FrameSubscription;
 import io.venation.aeron.FrameView;
 import io.venation.aeron.LatticePlane;
+import io.venation.aeron.internal.encryption.ChannelKeys;
 import io.venation.bench.internal.message.Payload;
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.frame.LatticeFrame;
 import io.venation.receipt.ReceiptFlyweight;
 import io.venation.seal.RejectReason;
-import io.venation.security.ConnectionKeys;
-import io.venation.security.DatagramPeer;
-import io.venation.security.KeyNumbers;
+import io.venation.security.internal.ConnectionKeys;
+import io.venation.security.internal.DatagramPeer;
+import io.venation.security.internal.KeyNumbers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -1,14 +1,14 @@
 package io.venation.bench.internal.lan;
 
-import io.venation.aeron.ChannelProfile;
 import io.venation.aeron.LineOptions;
+import io.venation.aeron.internal.ChannelProfile;
 import io.venation.bench.internal.measure.Check;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.Rounds;
-import io.venation.cli.ChildJvm;
+import io.venation.cli.internal.process.ChildJvm;
 import io.venation.frame.LatticeFrame;
-import io.venation.nativehash.ProcessDirectory;
-import io.venation.nativehash.SystemCipher;
+import io.venation.nativehash.internal.ProcessDirectory;
+import io.venation.nativehash.internal.SystemCipher;
 import io.venation.tuning.Profile;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;

@@ -1,7 +1,7 @@
 package io.venation.bench.internal.ledger;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Interruption;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;

@@ -1,7 +1,7 @@
 package io.venation.bench.internal.ledger;
 
 import io.venation.bench.internal.measure.MemberProcesses;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.Interruption;
 import io.venation.host.Invitation;
 import io.venation.host.LowPriority;
 import io.venation.host.NodeClient;

@@ -1,7 +1,7 @@
 package io.venation.bench.internal.measure;
 
-import io.venation.cli.Console;
-import io.venation.cli.Json;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.text.Json;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

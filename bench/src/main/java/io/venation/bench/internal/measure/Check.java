@@ -1,6 +1,6 @@
 package io.venation.bench.internal.measure;
 
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 
 /** Ends a benchmark whose work has a wrong result. */
 public final class Check {

@@ -1,7 +1,7 @@
 package io.venation.bench.internal.measure;
 
-import io.venation.cli.Console;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.Interruption;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

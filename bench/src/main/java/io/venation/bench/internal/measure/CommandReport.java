@@ -1,6 +1,6 @@
 package io.venation.bench.internal.measure;
 
-import io.venation.cli.Json;
+import io.venation.cli.internal.text.Json;
 import java.io.IOException;
 
 /** Contains the fields that benchmarks use of the JSON of a command. Those that the command does not print are null. */

@@ -2,8 +2,8 @@ package io.venation.bench.internal.measure;
 
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
-import io.venation.aeron.ChannelProfile;
 import io.venation.aeron.PlaneContext;
+import io.venation.aeron.internal.ChannelProfile;
 import java.util.Locale;
 
 /** Describes the UDP datagrams of a measurement. Their size and their encryption decide much of the speed. */

@@ -1,14 +1,14 @@
 package io.venation.bench.internal.measure;
 
 import io.venation.aeron.PlaneContext;
-import io.venation.cli.ChildJvm;
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.ChildJvm;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Interruption;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
-import io.venation.nativehash.SystemCipher;
-import io.venation.tuning.HostFacts;
+import io.venation.nativehash.internal.SystemCipher;
 import io.venation.tuning.Profile;
+import io.venation.tuning.internal.HostFacts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,9 +1,9 @@
 package io.venation.bench.internal.measure;
 
-import io.venation.cli.ChildJvm;
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Interruption;
-import io.venation.nativehash.ProcessDirectory;
+import io.venation.cli.internal.process.ChildJvm;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Interruption;
+import io.venation.nativehash.internal.ProcessDirectory;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;

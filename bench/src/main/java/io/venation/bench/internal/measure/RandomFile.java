@@ -1,6 +1,6 @@
 package io.venation.bench.internal.measure;
 
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.Interruption;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package io.venation.bench.internal.measure;
 
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.Interruption;
 import java.io.IOException;
 
 /** Runs the rounds of a benchmark. In a round, each variant has one turn. */

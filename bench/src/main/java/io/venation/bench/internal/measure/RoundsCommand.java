@@ -1,6 +1,6 @@
 package io.venation.bench.internal.measure;
 
-import io.venation.cli.VenationCommand;
+import io.venation.cli.internal.process.VenationCommand;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;

@@ -2,11 +2,11 @@ package io.venation.bench.internal.message;
 
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.RoundsCommand;
-import io.venation.cli.Console;
-import io.venation.cli.Interruption;
 import io.venation.cli.internal.option.MtuOption;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.Interruption;
 import io.venation.message.MessageLimits;
-import io.venation.nativehash.ProcessDirectory;
+import io.venation.nativehash.internal.ProcessDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.venation.bench.internal.message;
 import io.venation.bench.internal.measure.ClassCaches;
 import io.venation.bench.internal.wan.EmulatedLine;
 import io.venation.bench.internal.wan.LineSettings;
-import io.venation.cli.Console;
+import io.venation.cli.internal.process.Console;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

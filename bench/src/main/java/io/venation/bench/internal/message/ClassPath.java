@@ -1,6 +1,6 @@
 package io.venation.bench.internal.message;
 
-import io.venation.cli.ChildJvm;
+import io.venation.cli.internal.process.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;

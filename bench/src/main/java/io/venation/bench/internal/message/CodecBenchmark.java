@@ -1,9 +1,9 @@
 package io.venation.bench.internal.message;
 
 import io.venation.bench.internal.measure.Check;
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.Kernels;
 import io.venation.message.MessageHandler;
 import io.venation.message.MessageLimits;
@@ -14,7 +14,7 @@ import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.ReassemblyPool;
 import io.venation.message.internal.StreamEnd;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameSealer;
+import io.venation.seal.internal.FrameSealer;
 import org.agrona.DirectBuffer;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;

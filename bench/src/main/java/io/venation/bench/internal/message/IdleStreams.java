@@ -1,7 +1,7 @@
 package io.venation.bench.internal.message;
 
 import io.venation.bench.internal.measure.BenchOutput;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.Interruption;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 

@@ -4,7 +4,7 @@ import io.venation.bench.internal.lan.Build;
 import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.wan.EmulatedLine;
-import io.venation.cli.Console;
+import io.venation.cli.internal.process.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

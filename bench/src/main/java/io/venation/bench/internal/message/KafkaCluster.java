@@ -1,7 +1,7 @@
 package io.venation.bench.internal.message;
 
 import io.venation.bench.internal.measure.MemberProcesses;
-import io.venation.cli.ReservedPorts;
+import io.venation.cli.internal.trial.ReservedPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

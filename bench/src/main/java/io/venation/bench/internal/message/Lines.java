@@ -1,6 +1,6 @@
 package io.venation.bench.internal.message;
 
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.message.MessageLimits;
 import io.venation.tuning.internal.TypedText;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.venation.bench.internal.message;
 
 import io.venation.bench.internal.measure.Check;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.Interruption;
 import io.venation.journal.Retention;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;

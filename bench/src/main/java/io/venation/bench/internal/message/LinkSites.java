@@ -2,9 +2,9 @@ package io.venation.bench.internal.message;
 
 import io.venation.bench.internal.measure.Check;
 import io.venation.bench.internal.measure.MemberProcesses;
-import io.venation.cli.ReservedPorts;
+import io.venation.cli.internal.trial.ReservedPorts;
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.venation.bench.internal.message;
 
 import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Rounds;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.Interruption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -8,7 +8,7 @@ import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.venation.bench.internal.wan.EmulatedLine.Site;
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;

@@ -1,7 +1,7 @@
 package io.venation.bench.internal.message;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Interruption;
 import io.venation.seal.ResultCode;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

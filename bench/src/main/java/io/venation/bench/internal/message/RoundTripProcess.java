@@ -12,7 +12,7 @@ import io.venation.bench.internal.stream.AeronWays;
 import io.venation.bench.internal.stream.LoneFrames;
 import io.venation.bench.internal.stream.PingPong;
 import io.venation.bench.internal.stream.ThreadPair;
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.message.MessageHandler;
 import io.venation.receipt.ReceiptFlyweight;
 import io.venation.seal.RejectReason;

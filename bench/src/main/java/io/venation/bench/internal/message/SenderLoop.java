@@ -1,8 +1,8 @@
 package io.venation.bench.internal.message;
 
 import io.venation.bench.internal.measure.Check;
-import io.venation.cli.CommandFailure;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.Kernels;
 import io.venation.link.internal.ZstdCodec;
 import io.venation.message.MessageHandler;
@@ -19,7 +19,7 @@ import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.ReassemblyPool;
 import io.venation.message.internal.StreamEnd;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameSealer;
+import io.venation.seal.internal.FrameSealer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;

@@ -2,7 +2,7 @@ package io.venation.bench.internal.message;
 
 import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.wan.EmulatedLine;
-import io.venation.cli.Console;
+import io.venation.cli.internal.process.Console;
 import io.venation.link.Compression;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.venation.bench.internal.publish;
 
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 
 /** Replaces the marked parts of a Markdown page, and keeps its other text. */
 final class Page {

@@ -2,7 +2,7 @@ package io.venation.bench.internal.store;
 
 import io.venation.bench.internal.measure.Check;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.FrameKernels;
 import io.venation.store.FrameSource;
 import io.venation.store.FrameStore;

@@ -1,7 +1,7 @@
 package io.venation.bench.internal.store;
 
 import io.venation.bench.internal.measure.Check;
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -9,7 +9,7 @@ import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.RandomFile;
 import io.venation.bench.internal.measure.Rounds.Round;
 import io.venation.bench.internal.measure.Spread;
-import io.venation.cli.Json;
+import io.venation.cli.internal.text.Json;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.Channels;

@@ -1,7 +1,7 @@
 package io.venation.bench.internal.store;
 
 import io.venation.bench.internal.measure.Check;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.Interruption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

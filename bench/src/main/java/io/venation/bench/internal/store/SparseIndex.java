@@ -2,9 +2,9 @@ package io.venation.bench.internal.store;
 
 import io.venation.bench.internal.measure.Check;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.FrameKernels;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.store.FrameSource;
 import io.venation.store.FrameStore;
 import io.venation.store.MappedFrameStore;

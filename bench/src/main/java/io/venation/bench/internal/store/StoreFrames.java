@@ -1,12 +1,12 @@
 package io.venation.bench.internal.store;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
-import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameSealer;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.seal.internal.FrameSealer;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

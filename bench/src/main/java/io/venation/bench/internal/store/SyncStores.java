@@ -1,13 +1,13 @@
 package io.venation.bench.internal.store;
 
 import io.venation.bench.internal.measure.Check;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.Interruption;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.replica.FetchListener;
-import io.venation.replica.StoreReconciliation;
+import io.venation.replica.internal.StoreReconciliation;
 import io.venation.store.FrameStore;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.StoreListener;

@@ -1,6 +1,6 @@
 package io.venation.bench.internal.store;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Digest;

@@ -1,13 +1,13 @@
 package io.venation.bench.internal.stream;
 
-import io.venation.aeron.ChannelKeys;
-import io.venation.aeron.ChannelProfile;
 import io.venation.aeron.LatticePlane;
-import io.venation.cli.ReservedPorts;
-import io.venation.security.ConnectionKeys;
-import io.venation.security.DatagramKeys;
-import io.venation.security.DatagramPeer;
-import io.venation.security.KeyNumbers;
+import io.venation.aeron.internal.ChannelProfile;
+import io.venation.aeron.internal.encryption.ChannelKeys;
+import io.venation.cli.internal.trial.ReservedPorts;
+import io.venation.security.internal.ConnectionKeys;
+import io.venation.security.internal.DatagramKeys;
+import io.venation.security.internal.DatagramPeer;
+import io.venation.security.internal.KeyNumbers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 

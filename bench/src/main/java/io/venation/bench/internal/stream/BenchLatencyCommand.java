@@ -1,17 +1,17 @@
 package io.venation.bench.internal.stream;
 
 import io.venation.aeron.LatticePlane;
-import io.venation.bench.internal.kernel.FrameBatch;
+import io.venation.bench.internal.kernel.SealedBatch;
 import io.venation.bench.internal.measure.Datagrams;
 import io.venation.bench.internal.measure.Figure;
 import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.RoundsCommand;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.Interruption;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameSealer;
+import io.venation.seal.internal.FrameSealer;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -152,14 +152,14 @@ public final class BenchLatencyCommand extends RoundsCommand {
 
     /** Returns the time to seal one frame in the first-level cache, in microseconds. */
     private static double sealMicros() {
-        final FrameBatch frames = new FrameBatch();
+        final SealedBatch frames = new SealedBatch();
         final FrameSealer sealer = new FrameSealer(Kernels.select(), Suite.DEFAULT, false);
         final int[] payloadLengths = {LatticeFrame.LENGTH};
         double best = Double.MAX_VALUE;
         for (int turn = 0; turn < 5; turn++) {
             final long startNs = System.nanoTime();
             for (int i = 0; i < SEAL_CALLS; i++) {
-                sealer.seal(frames.sealedFrames(), FrameBatch.STRIDE, 1, i, payloadLengths);
+                sealer.seal(frames.sealedFrames(), SealedBatch.STRIDE, 1, i, payloadLengths);
             }
             best = Math.min(best, (System.nanoTime() - startNs) / 1e3 / SEAL_CALLS);
         }

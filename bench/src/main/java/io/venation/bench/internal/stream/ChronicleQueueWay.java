@@ -1,7 +1,7 @@
 package io.venation.bench.internal.stream;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.nativehash.ProcessDirectory;
+import io.venation.nativehash.internal.ProcessDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,8 +39,8 @@ final class ChronicleQueueWay implements FrameWay {
     private final ExcerptTailer tailer;
     private final UnsafeBuffer written = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer read = new UnsafeBuffer(0, 0);
-    private final FrameSource source = new FrameSource();
-    private final FrameSource sink = new FrameSource();
+    private final RandomFrames source = new RandomFrames();
+    private final RandomFrames sink = new RandomFrames();
     private final AtomicLong receivedCount = new AtomicLong();
     private long sentCount;
     private int tailedCycle;

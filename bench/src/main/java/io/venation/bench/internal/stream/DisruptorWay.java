@@ -19,8 +19,8 @@ final class DisruptorWay implements FrameWay, EventPoller.Handler<UnsafeBuffer> 
     private final RingBuffer<UnsafeBuffer> ring = RingBuffer.createSingleProducer(
             () -> new UnsafeBuffer(new byte[LatticeFrame.LENGTH]), EVENTS, new YieldingWaitStrategy());
     private final EventPoller<UnsafeBuffer> poller = ring.newPoller();
-    private final FrameSource source = new FrameSource();
-    private final FrameSource sink = new FrameSource();
+    private final RandomFrames source = new RandomFrames();
+    private final RandomFrames sink = new RandomFrames();
     private int polledCount;
 
     DisruptorWay() {

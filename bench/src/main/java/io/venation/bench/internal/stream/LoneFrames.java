@@ -13,8 +13,8 @@ import io.venation.aeron.FramePublication;
 import io.venation.aeron.FrameSubscription;
 import io.venation.aeron.FrameView;
 import io.venation.aeron.LatticePlane;
-import io.venation.cli.CommandFailure;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.receipt.ReceiptFlyweight;
 import io.venation.seal.RejectReason;
 import java.util.function.LongConsumer;
@@ -42,7 +42,7 @@ public interface LoneFrames extends AutoCloseable {
         private final ExclusivePublication publication;
         private final Subscription subscription;
         private final BufferClaim claim = new BufferClaim();
-        private final FrameSource source = new FrameSource();
+        private final RandomFrames source = new RandomFrames();
         private final FragmentHandler onFragment = this::onFragment;
         private LongConsumer onStamp;
 
@@ -96,7 +96,7 @@ public interface LoneFrames extends AutoCloseable {
         private final FramePublication publication;
         private final FrameSubscription subscription;
         private final FrameClaim claim = new FrameClaim();
-        private final FrameSource source = new FrameSource();
+        private final RandomFrames source = new RandomFrames();
         private boolean isClaimed;
         private LongConsumer onStamp;
 

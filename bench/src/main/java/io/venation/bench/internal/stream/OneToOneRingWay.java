@@ -16,8 +16,8 @@ final class OneToOneRingWay implements FrameWay, MessageHandler {
 
     private final OneToOneRingBuffer ring = new OneToOneRingBuffer(
             new UnsafeBuffer(BufferUtil.allocateDirectAligned(CAPACITY + RingBufferDescriptor.TRAILER_LENGTH, 64)));
-    private final FrameSource source = new FrameSource();
-    private final FrameSource sink = new FrameSource();
+    private final RandomFrames source = new RandomFrames();
+    private final RandomFrames sink = new RandomFrames();
 
     @Override
     public int send() {

@@ -1,9 +1,9 @@
 package io.venation.bench.internal.stream;
 
-import io.venation.aeron.ChannelProfile;
 import io.venation.aeron.LatticePlane;
 import io.venation.aeron.PlaneContext;
-import io.venation.cli.CommandFailure;
+import io.venation.aeron.internal.ChannelProfile;
+import io.venation.cli.internal.process.CommandFailure;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;

@@ -6,7 +6,7 @@ import io.aeron.Subscription;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -20,8 +20,8 @@ final class RawAeronWay implements FrameWay {
     private final BufferClaim claim = new BufferClaim();
     private final UnsafeBuffer staging =
             new UnsafeBuffer(BufferUtil.allocateDirectAligned(SealedFrameLayout.LENGTH, 64));
-    private final FrameSource source = new FrameSource();
-    private final FrameSource sink = new FrameSource();
+    private final RandomFrames source = new RandomFrames();
+    private final RandomFrames sink = new RandomFrames();
     private final FragmentHandler onFragment = this::onFragment;
     private long receivedBytes;
 

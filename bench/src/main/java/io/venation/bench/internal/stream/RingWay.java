@@ -1,15 +1,15 @@
 package io.venation.bench.internal.stream;
 
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Suite;
-import io.venation.ring.FrameRing;
-import io.venation.ring.FrameRunHandler;
-import io.venation.ring.RingBatch;
-import io.venation.seal.FrameSealer;
+import io.venation.ring.internal.FrameRing;
+import io.venation.ring.internal.FrameRunHandler;
+import io.venation.ring.internal.RingBatch;
 import io.venation.seal.FrameVerifier;
+import io.venation.seal.internal.FrameSealer;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -24,8 +24,8 @@ public final class RingWay implements FrameWay, FrameRunHandler {
     private final FrameSealer sealer = new FrameSealer(Kernels.select(), Suite.DEFAULT, false);
     private final FrameVerifier verifier = new FrameVerifier(Kernels.select(), Suite.DEFAULT);
     private final int[] payloadLengths = new int[BATCH];
-    private final FrameSource source = new FrameSource();
-    private final FrameSource sink = new FrameSource();
+    private final RandomFrames source = new RandomFrames();
+    private final RandomFrames sink = new RandomFrames();
     private final UnsafeBuffer written = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer read = new UnsafeBuffer(0, 0);
     private long sentCount;

@@ -1,10 +1,10 @@
 package io.venation.bench.internal.stream;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameSealer;
+import io.venation.seal.internal.FrameSealer;
 import java.util.Arrays;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -22,7 +22,7 @@ public final class SealWay implements FrameWay {
     private final int[] payloadLengths = new int[BATCH];
 
     public SealWay() {
-        final FrameSource source = new FrameSource();
+        final RandomFrames source = new RandomFrames();
         for (int i = 0; i < BATCH; i++) {
             source.fill(
                     frames,

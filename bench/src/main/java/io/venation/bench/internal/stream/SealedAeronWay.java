@@ -6,7 +6,7 @@ import io.venation.aeron.FrameBlockHandler;
 import io.venation.aeron.FramePublication;
 import io.venation.aeron.FrameSubscription;
 import io.venation.aeron.LatticePlane;
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.seal.RejectReason;
 
 /**
@@ -18,7 +18,7 @@ public final class SealedAeronWay implements FrameWay, FrameBlockHandler {
     private final FrameSubscription subscription;
     private final FramePublication publication;
     private final FrameBatch batch = new FrameBatch();
-    private final FrameSource source = new FrameSource();
+    private final RandomFrames source = new RandomFrames();
 
     public SealedAeronWay(final LatticePlane plane, final String channel, final int streamId) {
         subscription = plane.addSubscription(channel, streamId);

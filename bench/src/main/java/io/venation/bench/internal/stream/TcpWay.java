@@ -1,6 +1,6 @@
 package io.venation.bench.internal.stream;
 
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,7 +26,7 @@ final class TcpWay implements FrameWay {
     private final Message sent = new Message();
     private final Message received = new Message();
     private final UnsafeBuffer frame = new UnsafeBuffer(sent.bytes, 0, LatticeFrame.LENGTH);
-    private final FrameSource source = new FrameSource();
+    private final RandomFrames source = new RandomFrames();
     private long receivedCount;
 
     /** A frame and its hash, in a heap array because commons-codec requires one. */

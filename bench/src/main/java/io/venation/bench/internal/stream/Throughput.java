@@ -2,8 +2,8 @@ package io.venation.bench.internal.stream;
 
 import com.sun.management.ThreadMXBean;
 import io.venation.bench.internal.measure.Figures;
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Interruption;
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

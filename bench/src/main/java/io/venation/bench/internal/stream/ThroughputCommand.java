@@ -5,7 +5,7 @@ import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.bench.internal.measure.Spread;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.Interruption;
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.venation.bench.internal.survey;
 
 import io.venation.bench.internal.measure.Spread;
 import io.venation.bench.internal.survey.Series.Topic;
-import io.venation.cli.Console;
-import io.venation.cli.Json;
-import io.venation.cli.VenationCommand;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.VenationCommand;
+import io.venation.cli.internal.text.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import static io.venation.bench.internal.survey.Guard.ROUNDS;
 
 import io.venation.aeron.LatticePlane;
 import io.venation.bench.internal.commit.CommitSites;
-import io.venation.bench.internal.kernel.FrameBatch;
 import io.venation.bench.internal.kernel.KernelBenchmark;
+import io.venation.bench.internal.kernel.SealedBatch;
 import io.venation.bench.internal.kernel.Workload;
 import io.venation.bench.internal.lan.StreamCost;
 import io.venation.bench.internal.measure.Figure;
@@ -19,7 +19,7 @@ import io.venation.bench.internal.stream.RingWay;
 import io.venation.bench.internal.stream.SealWay;
 import io.venation.bench.internal.stream.ThreadPair;
 import io.venation.bench.internal.stream.Throughput;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.Interruption;
 import io.venation.hashing.Kernels;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -51,11 +51,11 @@ final class GuardedRatios {
         final Map<String, Runnable> calls = new LinkedHashMap<>();
         for (final String mechanism : List.of("native", "vector", "scalar")) {
             for (final Workload workload : List.of(Workload.BLAKE3, Workload.SHA3, Workload.R96)) {
-                calls.put(workload.label() + ' ' + mechanism, call(workload, mechanism, FrameBatch.COUNT));
+                calls.put(workload.label() + ' ' + mechanism, call(workload, mechanism, SealedBatch.COUNT));
             }
         }
         for (final String mechanism : List.of("native", "vector")) {
-            final Runnable seal = call(Workload.SEAL, mechanism, FrameBatch.COUNT);
+            final Runnable seal = call(Workload.SEAL, mechanism, SealedBatch.COUNT);
             calls.put("seal " + mechanism, sealsTwice ? twice(seal) : seal);
         }
         final Figures<String> speeds = speeds(calls, WARM_UP_SLICES, isLong);

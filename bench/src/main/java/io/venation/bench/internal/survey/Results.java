@@ -2,8 +2,8 @@ package io.venation.bench.internal.survey;
 
 import io.venation.bench.internal.measure.Spread;
 import io.venation.bench.internal.survey.Series.Topic;
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.text.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

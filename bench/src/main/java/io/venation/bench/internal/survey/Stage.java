@@ -1,21 +1,21 @@
 package io.venation.bench.internal.survey;
 
-import io.venation.bench.internal.kernel.FrameBatch;
 import io.venation.bench.internal.kernel.KernelBenchmark;
 import io.venation.bench.internal.kernel.PeerBenchmark;
+import io.venation.bench.internal.kernel.SealedBatch;
 import io.venation.bench.internal.kernel.Workload;
-import io.venation.bench.internal.stream.FrameSource;
+import io.venation.bench.internal.stream.RandomFrames;
 import io.venation.bench.internal.stream.ThroughputCommand;
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
-import io.venation.nativehash.SystemCipher;
-import io.venation.receipt.ReceiptChain;
+import io.venation.nativehash.internal.SystemCipher;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameSealer;
+import io.venation.receipt.internal.ReceiptChain;
 import io.venation.seal.FrameVerifier;
+import io.venation.seal.internal.FrameSealer;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -45,14 +45,14 @@ record Stage(String name, String baseline, int frameCount, Runnable call) {
 
     static List<Stage> all() {
         final FrameKernels kernels = Kernels.select();
-        final FrameBatch frames = new FrameBatch();
-        final int[] lengths = new int[FrameBatch.COUNT];
+        final SealedBatch frames = new SealedBatch();
+        final int[] lengths = new int[SealedBatch.COUNT];
         Arrays.fill(lengths, LatticeFrame.LENGTH);
         new FrameSealer(kernels, Suite.DEFAULT, false)
-                .seal(frames.sealedFrames(), FrameBatch.STRIDE, FrameBatch.COUNT, 0, lengths);
+                .seal(frames.sealedFrames(), SealedBatch.STRIDE, SealedBatch.COUNT, 0, lengths);
         final ReceiptChain chain = new ReceiptChain(kernels);
         final FrameVerifier verifier = new FrameVerifier(kernels, Suite.DEFAULT);
-        final FrameSource source = new FrameSource();
+        final RandomFrames source = new RandomFrames();
         final UnsafeBuffer target =
                 new UnsafeBuffer(BufferUtil.allocateDirectAligned(LatticeFrame.LENGTH, BitUtil.CACHE_LINE_LENGTH));
         return List.of(
@@ -63,13 +63,13 @@ record Stage(String name, String baseline, int frameCount, Runnable call) {
                 new Stage(
                         "receipt chain",
                         SEAL,
-                        FrameBatch.COUNT,
-                        () -> chain.append(frames.receipts(), FrameBatch.STRIDE, FrameBatch.COUNT)),
+                        SealedBatch.COUNT,
+                        () -> chain.append(frames.receipts(), SealedBatch.STRIDE, SealedBatch.COUNT)),
                 new Stage("encrypt", SEAL, 1, encryption()),
-                new Stage("verify", SEAL, FrameBatch.COUNT, () -> {
+                new Stage("verify", SEAL, SealedBatch.COUNT, () -> {
                     final long good =
-                            verifier.verify(frames.sealedFrames(), FrameBatch.STRIDE, FrameBatch.COUNT, 0, false);
-                    if (Long.bitCount(good) != FrameBatch.COUNT) {
+                            verifier.verify(frames.sealedFrames(), SealedBatch.STRIDE, SealedBatch.COUNT, 0, false);
+                    if (Long.bitCount(good) != SealedBatch.COUNT) {
                         throw new CommandFailure("a sealed frame does not verify: "
                                 + verifier.reason(0).sentence());
                     }
@@ -84,9 +84,9 @@ record Stage(String name, String baseline, int frameCount, Runnable call) {
         benchmark.algorithm = workload.label();
         benchmark.mechanism = kernels.mechanism().name().toLowerCase(Locale.ROOT);
         benchmark.isa = kernels.isa();
-        benchmark.batch = FrameBatch.COUNT;
+        benchmark.batch = SealedBatch.COUNT;
         benchmark.prepare();
-        return new Stage(name, baseline, FrameBatch.COUNT, benchmark::batch);
+        return new Stage(name, baseline, SealedBatch.COUNT, benchmark::batch);
     }
 
     private static Stage otherLibrary(final String library) {

@@ -15,7 +15,7 @@ import io.venation.bench.internal.stream.ThreadPair;
 import io.venation.bench.internal.stream.Throughput;
 import io.venation.bench.internal.stream.ThroughputCommand;
 import io.venation.bench.internal.survey.Series.Topic;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.Interruption;
 import io.venation.tuning.Profile;
 import java.io.IOException;
 import java.util.ArrayList;

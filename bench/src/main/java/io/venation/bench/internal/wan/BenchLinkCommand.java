@@ -1,15 +1,15 @@
 package io.venation.bench.internal.wan;
 
-import io.venation.aeron.ChannelProfile;
+import io.venation.aeron.internal.ChannelProfile;
 import io.venation.bench.internal.measure.Datagrams;
 import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.bench.internal.measure.Spread;
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Interruption;
-import io.venation.cli.LineUnit;
-import io.venation.nativehash.ProcessDirectory;
+import io.venation.cli.internal.option.LineUnit;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Interruption;
+import io.venation.nativehash.internal.ProcessDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

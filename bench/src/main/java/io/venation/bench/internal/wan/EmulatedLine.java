@@ -2,9 +2,9 @@ package io.venation.bench.internal.wan;
 
 import io.venation.aeron.LineOptions;
 import io.venation.bench.internal.measure.Machine;
-import io.venation.cli.ChildJvm;
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.ChildJvm;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Interruption;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

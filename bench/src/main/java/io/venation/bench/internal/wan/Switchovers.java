@@ -1,8 +1,8 @@
 package io.venation.bench.internal.wan;
 
 import io.venation.bench.internal.wan.EmulatedLine.Site;
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Interruption;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Interruption;
 import io.venation.journal.Retention;
 import io.venation.link.Acknowledgement;
 import io.venation.link.LinkMessageReader;

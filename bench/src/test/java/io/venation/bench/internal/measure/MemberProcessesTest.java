@@ -3,7 +3,7 @@ package io.venation.bench.internal.measure;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.bench.BenchCommand;
-import io.venation.cli.CommandFailure;
+import io.venation.bench.internal.BenchCommand;
+import io.venation.cli.internal.process.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.LatticePlane;
 import io.venation.aeron.PlaneContext;
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,10 +100,10 @@ final class FrameWayTest {
     @Test
     void shouldNoticeAFrameThatWasNotSent() {
         final UnsafeBuffer frame = new UnsafeBuffer(new byte[LatticeFrame.LENGTH]);
-        new FrameSource().fill(frame, 0);
-        new FrameSource().readNext(frame, 0);
+        new RandomFrames().fill(frame, 0);
+        new RandomFrames().readNext(frame, 0);
         frame.putByte(64, (byte) ~frame.getByte(64));
-        assertThrows(CommandFailure.class, () -> new FrameSource().readNext(frame, 0));
+        assertThrows(CommandFailure.class, () -> new RandomFrames().readNext(frame, 0));
     }
 
     private static void send(final FrameWay frames, final int atLeast) {

@@ -1,6 +1,6 @@
 package io.venation.message.internal;
 
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.seal.ResultCode;
 
 /** Takes the sealed frames of a {@link MessageSender}. Except for {@link #state}, one thread at a time calls it. */

@@ -3,9 +3,9 @@ package io.venation.message.internal;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.internal.DirectMemory;
-import io.venation.seal.FrameSealer;
+import io.venation.seal.internal.FrameSealer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -1,7 +1,7 @@
 package io.venation.message.internal;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.message.MessageLimits;
 
 /**

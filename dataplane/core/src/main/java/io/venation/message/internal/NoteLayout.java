@@ -1,7 +1,7 @@
 package io.venation.message.internal;
 
-import io.venation.frame.OffHeap;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.receipt.internal.ReceiptLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.CharBuffer;

@@ -8,7 +8,7 @@ import static org.agrona.concurrent.ringbuffer.RecordDescriptor.typeOffset;
 import static org.agrona.concurrent.ringbuffer.RingBuffer.PADDING_MSG_TYPE_ID;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.internal.DirectMemory;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.agrona.BitUtil;

@@ -1,8 +1,8 @@
 package io.venation.seal.internal;
 
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 
 /** Defines the short form of a sealed frame, which ends after the payload. The receiver restores the zeroes before it verifies. */
 public final class ShortFrames {

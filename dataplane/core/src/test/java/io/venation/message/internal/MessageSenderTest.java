@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.Kernels;
 import io.venation.message.MessageClaim;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameSealer;
 import io.venation.seal.ResultCode;
+import io.venation.seal.internal.FrameSealer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -1,8 +1,7 @@
 package io.venation.file.internal;
 
-import io.venation.file.FileTreeWalk;
-import io.venation.file.LiveFile;
-import io.venation.file.RawPath;
+import io.venation.file.internal.source.FileTreeWalk;
+import io.venation.file.internal.source.LiveFile;
 import java.nio.file.Path;
 import java.util.StringJoiner;
 import java.util.function.Consumer;

@@ -1,7 +1,6 @@
 package io.venation.file.internal;
 
 import io.venation.file.FileTreeException;
-import io.venation.file.RawPath;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;

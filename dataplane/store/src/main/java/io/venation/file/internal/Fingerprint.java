@@ -1,6 +1,5 @@
 package io.venation.file.internal;
 
-import io.venation.file.EntryState;
 import java.time.Instant;
 
 /** Reduces paths and attributes to 64 bits, so that tables of a million entries stay small. It is not cryptographic. */

@@ -1,8 +1,6 @@
 package io.venation.file.internal;
 
-import io.venation.file.EntryState;
 import io.venation.file.FileTreeException;
-import io.venation.file.RawPath;
 import io.venation.store.internal.LibC;
 import java.io.IOException;
 import java.lang.foreign.Arena;

@@ -1,8 +1,7 @@
 package io.venation.journal.internal;
 
-import io.venation.journal.SegmentHeader;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;

@@ -1,16 +1,15 @@
 package io.venation.journal.internal;
 
-import io.venation.codec.journal.FrameEntryEncoder;
-import io.venation.codec.journal.SegmentHeaderEncoder;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
-import io.venation.frame.Relation;
-import io.venation.frame.SealedFrameLayout;
-import io.venation.journal.SegmentHeader;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.Relation;
+import io.venation.frame.internal.SealedFrameLayout;
+import io.venation.internal.codec.journal.FrameEntryEncoder;
+import io.venation.internal.codec.journal.SegmentHeaderEncoder;
 import io.venation.receipt.ReceiptFlyweight;
-import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
-import io.venation.seal.ReceiptRules;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.seal.internal.ReceiptRules;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;

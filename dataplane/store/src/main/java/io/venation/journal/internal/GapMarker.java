@@ -1,6 +1,6 @@
 package io.venation.journal.internal;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;

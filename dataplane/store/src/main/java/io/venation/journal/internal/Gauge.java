@@ -1,7 +1,6 @@
 package io.venation.journal.internal;
 
-import io.venation.codec.journal.JournalControlEncoder;
-import io.venation.journal.SegmentHeader;
+import io.venation.internal.codec.journal.JournalControlEncoder;
 
 /** Names the numbers in the control file that only show or trigger work. Damage to them loses nothing. */
 public enum Gauge {

@@ -1,7 +1,7 @@
 package io.venation.journal.internal;
 
 import io.venation.internal.PrivateFiles;
-import io.venation.store.StoreLock;
+import io.venation.store.internal.StoreLock;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;

@@ -1,6 +1,5 @@
 package io.venation.journal.internal;
 
-import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.control.ControlSignal;
 import java.io.IOException;
 import java.util.UUID;

@@ -1,7 +1,5 @@
 package io.venation.journal.internal;
 
-import io.venation.frame.Relation;
-import io.venation.journal.SegmentHeader;
 import io.venation.receipt.Digest;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -17,7 +15,7 @@ import java.util.stream.Stream;
  *
  * @param epochs the last 1..{@value #LIMIT}, the oldest first.
  */
-public record Lineage(List<Epoch> epochs) {
+public record Lineage(List<StreamEpoch> epochs) {
     /** A lineage with so many epochs fits into one message. */
     public static final int LIMIT = 64;
 
@@ -39,10 +37,10 @@ public record Lineage(List<Epoch> epochs) {
     /** Returns the lineage of a stream without a take-over. */
     public static Lineage of(final UUID streamId) {
         return new Lineage(
-                List.of(new Epoch(streamId, streamId, 0, 0, SegmentHeader.NO_HEAD, 0, Epoch.Cause.CREATION)));
+                List.of(new StreamEpoch(streamId, streamId, 0, 0, SegmentHeader.NO_HEAD, 0, StreamEpoch.Cause.CREATION)));
     }
 
-    public Epoch last() {
+    public StreamEpoch last() {
         return epochs.getLast();
     }
 
@@ -50,7 +48,7 @@ public record Lineage(List<Epoch> epochs) {
         return epochs.stream().anyMatch(epoch -> epoch.id().equals(id));
     }
 
-    public Lineage with(final Epoch epoch) {
+    public Lineage with(final StreamEpoch epoch) {
         return new Lineage(Stream.concat(epochs.stream(), Stream.of(epoch)).toList());
     }
 
@@ -58,7 +56,7 @@ public record Lineage(List<Epoch> epochs) {
     public Lineage withTakeOver(final UUID id, final long sequence, final Digest chainHead) {
         return contains(id)
                 ? this
-                : with(last().next(id, new ChainPosition(sequence, chainHead), 0, Epoch.Cause.OLD_TAKE_OVER));
+                : with(last().next(id, new ChainPosition(sequence, chainHead), 0, StreamEpoch.Cause.OLD_TAKE_OVER));
     }
 
     public Relation relationOf(final Lineage other) {
@@ -75,7 +73,7 @@ public record Lineage(List<Epoch> epochs) {
     }
 
     /** Returns the epochs after the last one that another lineage has too. */
-    public List<Epoch> beyond(final Lineage other) {
+    public List<StreamEpoch> beyond(final Lineage other) {
         int common = epochs.size();
         while (common > 0 && !other.contains(epochs.get(common - 1).id())) {
             common--;
@@ -84,8 +82,8 @@ public record Lineage(List<Epoch> epochs) {
     }
 
     /** Returns the lowest start of the epochs that only one of two lineages has. Returns 0 if they have none in common. */
-    public long fork(final Lineage other, final ToLongFunction<Epoch> start) {
-        final List<Epoch> own = beyond(other);
+    public long fork(final Lineage other, final ToLongFunction<StreamEpoch> start) {
+        final List<StreamEpoch> own = beyond(other);
         return own.size() == epochs.size()
                 ? 0
                 : Stream.concat(own.stream(), other.beyond(this).stream())
@@ -96,20 +94,20 @@ public record Lineage(List<Epoch> epochs) {
 
     public void write(final DataOutput out) throws IOException {
         out.writeByte(epochs.size());
-        for (final Epoch epoch : epochs) {
+        for (final StreamEpoch epoch : epochs) {
             epoch.write(out);
         }
     }
 
     /** Reads a lineage, which can come from another site. */
     public static Lineage read(final DataInput in) throws IOException {
-        final List<Epoch> epochs = new ArrayList<>();
+        final List<StreamEpoch> epochs = new ArrayList<>();
         final int count = in.readUnsignedByte();
         if (count < 1 || count > LIMIT) {
             throw new IOException("a lineage has " + count + " epochs");
         }
         for (int i = 0; i < count; i++) {
-            epochs.add(Epoch.read(in));
+            epochs.add(StreamEpoch.read(in));
             if (i > 0 && !epochs.get(i).parent().equals(epochs.get(i - 1).id())) {
                 throw new IOException("an epoch does not follow its parent");
             }

@@ -1,8 +1,6 @@
 package io.venation.journal.internal;
 
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalFork;
-import io.venation.journal.StreamContent;
 import java.io.IOException;
 import java.nio.file.Path;
 

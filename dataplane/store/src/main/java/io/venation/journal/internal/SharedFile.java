@@ -2,7 +2,7 @@ package io.venation.journal.internal;
 
 import io.venation.internal.SystemLock;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,6 @@
 package io.venation.journal.internal;
 
 import io.venation.journal.JournalControl;
-import io.venation.journal.SegmentHeader;
 import io.venation.receipt.Suite;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -53,7 +52,7 @@ public final class SiteState {
     /** The header with which the journal began. */
     public SegmentHeader header;
 
-    private Role role;
+    private SiteRole role;
 
     public Lineage lineage;
 
@@ -97,25 +96,25 @@ public final class SiteState {
     /** Creates the state of a journal without frames. */
     public SiteState(final SegmentHeader header, final boolean isCopy) {
         this.header = header;
-        role = Role.of(isCopy, null, null, null);
+        role = SiteRole.of(isCopy, null, null, null);
         lineage = Lineage.of(header.streamId());
         first = header.firstSequence();
         end = new ChainPosition(header.firstSequence(), header.chainHead());
     }
 
-    public Role role() {
+    public SiteRole role() {
         return role;
     }
 
     /** Changes the role within the epoch. */
-    public void apply(final Role.Event event) {
-        if (event instanceof Role.Enter) {
+    public void apply(final SiteRole.Event event) {
+        if (event instanceof SiteRole.Enter) {
             throw new IllegalArgumentException("event=" + event + ": needs enter()");
         }
         role = role.after(event, lineage);
     }
 
-    public Epoch epoch() {
+    public StreamEpoch epoch() {
         return lineage.last();
     }
 
@@ -126,7 +125,7 @@ public final class SiteState {
 
     /** Returns whether a writer may append. */
     public boolean isWritable() {
-        return role instanceof Role.Original;
+        return role instanceof SiteRole.Original;
     }
 
     /** Returns whether clients should write here. With an arbiter, an original does not invite them if another site can have replaced it. */
@@ -165,11 +164,11 @@ public final class SiteState {
 
     /** Moves to another epoch. The messages from {@code removedNumber} on are replaced too, whatever the epochs record. */
     public void enter(final Lineage next, final boolean leads, final long removedNumber) {
-        role = role.after(new Role.Enter(next, leads), lineage);
-        final long fork = Math.min(removedNumber, lineage.fork(next, Epoch::firstNumber));
+        role = role.after(new SiteRole.Enter(next, leads), lineage);
+        final long fork = Math.min(removedNumber, lineage.fork(next, StreamEpoch::firstNumber));
         departures.replaceAll((_, former) -> new Departure(Math.min(fork, former.firstNumber()), former.isAbandoned()));
         departures.put(epoch().id(), new Departure(fork, false));
-        for (final Epoch left : lineage.beyond(next)) {
+        for (final StreamEpoch left : lineage.beyond(next)) {
             departures.merge(
                     left.id(), new Departure(fork, true), (former, _) -> new Departure(former.firstNumber(), true));
         }
@@ -246,11 +245,11 @@ public final class SiteState {
         state.hasMessages = in.readBoolean();
         state.refillEnd = in.readLong();
         state.lineage = Lineage.read(in);
-        state.role = Role.of(
+        state.role = SiteRole.of(
                 isCopy,
-                in.readBoolean() ? Epoch.read(in) : null,
+                in.readBoolean() ? StreamEpoch.read(in) : null,
                 in.readBoolean() ? in.readUTF() : null,
-                in.readBoolean() ? Epoch.read(in) : null);
+                in.readBoolean() ? StreamEpoch.read(in) : null);
         state.request = in.readBoolean() ? new Request(Fields.readId(in), in.readBoolean(), in.readUTF()) : null;
         for (int count = in.readUnsignedShort(); count > 0; count--) {
             state.departures.put(Fields.readId(in), new Departure(in.readLong(), in.readBoolean()));

@@ -2,7 +2,7 @@ package io.venation.journal.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryNotEmptyException;

@@ -1,6 +1,5 @@
 package io.venation.journal.internal;
 
-import io.venation.journal.SegmentHeader;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.venation.kafka.internal;
 
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.venation.kafka.internal;
 
 import io.venation.internal.Loops;
-import io.venation.journal.JournalWatch;
+import io.venation.journal.internal.JournalWatch;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

@@ -1,8 +1,8 @@
 package io.venation.kafka.internal;
 
 import io.venation.journal.internal.Conflict;
-import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.StreamEpoch;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.protocol.Errors;
@@ -22,7 +22,7 @@ record LeaderEpochs(Lineage lineage, List<Conflict> conflicts) {
         return number(lineage.last());
     }
 
-    private int number(final Epoch epoch) {
+    private int number(final StreamEpoch epoch) {
         return shift() + (int) Math.min(STEP - 1, epoch.number());
     }
 
@@ -35,7 +35,7 @@ record LeaderEpochs(Lineage lineage, List<Conflict> conflicts) {
         return LongStream.concat(
                         lineage.epochs().stream()
                                 .filter(later -> later.number() > epoch % STEP)
-                                .mapToLong(Epoch::firstNumber),
+                                .mapToLong(StreamEpoch::firstNumber),
                         conflicts.stream()
                                 .skip(Math.max(0, epoch / STEP))
                                 .filter(conflict -> conflict.epochNumber() == epoch % STEP)

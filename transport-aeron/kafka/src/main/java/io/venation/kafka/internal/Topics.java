@@ -1,7 +1,7 @@
 package io.venation.kafka.internal;
 
-import io.venation.journal.JournalDirectory;
-import io.venation.journal.StreamContent;
+import io.venation.journal.internal.JournalDirectory;
+import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.JournalSearch;

@@ -10,7 +10,7 @@ import io.venation.aeron.FreePort;
 import io.venation.aeron.LatticePlane;
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.link.Acknowledgement;
 import io.venation.link.MessageProof;
 import io.venation.link.StreamStatus;

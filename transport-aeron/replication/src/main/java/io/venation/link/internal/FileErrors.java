@@ -1,6 +1,6 @@
 package io.venation.link.internal;
 
-import io.venation.file.FileCommitter;
+import io.venation.file.internal.target.FileCommitter;
 import io.venation.store.StoreException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;

@@ -1,8 +1,8 @@
 package io.venation.link.internal;
 
-import io.venation.journal.JournalDirectory;
+import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.control.ControlMap;
-import io.venation.store.StoreLock;
+import io.venation.store.internal.StoreLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

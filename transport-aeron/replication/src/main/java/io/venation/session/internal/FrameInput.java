@@ -2,10 +2,10 @@ package io.venation.session.internal;
 
 import io.venation.aeron.FrameBatch;
 import io.venation.aeron.StreamTotals;
-import io.venation.codec.session.FailureCode;
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.internal.DirectMemory;
+import io.venation.internal.codec.session.FailureCode;
 import io.venation.seal.FrameVerifier;
 import io.venation.session.SessionException;
 import org.agrona.DirectBuffer;

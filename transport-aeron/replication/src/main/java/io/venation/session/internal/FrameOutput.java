@@ -2,8 +2,8 @@ package io.venation.session.internal;
 
 import io.venation.aeron.FrameBatch;
 import io.venation.aeron.StreamTotals;
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.internal.DirectMemory;
 import io.venation.seal.internal.ShortFrames;
 import java.nio.ByteOrder;

@@ -1,6 +1,6 @@
 package io.venation.session.internal;
 
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 
 /**
  * Defines the bytes before each short frame in the frame stream of a session.

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.venation.hashing.Kernels;
 import io.venation.link.internal.write.Originals;
-import io.venation.store.StoreLock;
+import io.venation.store.internal.StoreLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.venation.aeron.internal;
 
 import io.aeron.Aeron;
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;

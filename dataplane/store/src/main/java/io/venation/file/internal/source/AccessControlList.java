@@ -1,7 +1,7 @@
 package io.venation.file.internal.source;
 
-import io.venation.file.RawPath;
 import io.venation.file.internal.PathBytes;
+import io.venation.file.internal.RawPath;
 import io.venation.file.internal.SourceCalls;
 import io.venation.store.internal.LibC;
 import java.io.IOException;

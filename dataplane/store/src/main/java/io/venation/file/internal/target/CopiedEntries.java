@@ -5,13 +5,13 @@ import static io.venation.file.internal.target.EntryStates.isDirectory;
 import static io.venation.file.internal.target.EntryStates.isFile;
 import static io.venation.file.internal.target.EntryStates.isSameFile;
 
-import io.venation.file.EntryState;
 import io.venation.file.FileTreeException;
-import io.venation.file.Owner;
-import io.venation.file.RawPath;
+import io.venation.file.internal.EntryState;
 import io.venation.file.internal.Failures;
 import io.venation.file.internal.Fingerprint;
+import io.venation.file.internal.Owner;
 import io.venation.file.internal.PathBytes;
+import io.venation.file.internal.RawPath;
 import io.venation.store.internal.LibC;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.venation.file.internal.target;
 
-import io.venation.file.Owner;
+import io.venation.file.internal.Owner;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;

@@ -2,9 +2,9 @@ package io.venation.file.internal.target;
 
 import io.venation.file.Excludes;
 import io.venation.file.FileTreeException;
-import io.venation.file.RawPath;
 import io.venation.file.SourceOptions;
 import io.venation.file.internal.PathBytes;
+import io.venation.file.internal.RawPath;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

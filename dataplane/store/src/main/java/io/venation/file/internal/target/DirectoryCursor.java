@@ -1,9 +1,9 @@
 package io.venation.file.internal.target;
 
-import io.venation.file.EntryState;
 import io.venation.file.FileTreeException;
-import io.venation.file.RawPath;
+import io.venation.file.internal.EntryState;
 import io.venation.file.internal.Failures;
+import io.venation.file.internal.RawPath;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.venation.file.internal.target;
 
-import io.venation.file.EntryState;
-import io.venation.file.Owner;
+import io.venation.file.internal.EntryState;
+import io.venation.file.internal.Owner;
 import java.nio.file.attribute.FileTime;
 
 /** Compares the state of an entry at the target with the wanted one. */

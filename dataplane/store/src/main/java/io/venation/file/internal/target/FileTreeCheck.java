@@ -1,7 +1,7 @@
 package io.venation.file.internal.target;
 
 import io.venation.file.FileTreeException;
-import io.venation.file.RawPath;
+import io.venation.file.internal.RawPath;
 import io.venation.object.DirectoryEntry;
 import io.venation.object.DirectoryLimits;
 import io.venation.object.DirectoryReader;

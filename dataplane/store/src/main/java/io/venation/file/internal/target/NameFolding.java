@@ -1,6 +1,6 @@
 package io.venation.file.internal.target;
 
-import io.venation.file.RawPath;
+import io.venation.file.internal.RawPath;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -5,8 +5,8 @@ import static io.venation.file.internal.target.EntryStates.hasTime;
 import static io.venation.file.internal.target.EntryStates.isFile;
 import static io.venation.file.internal.target.EntryStates.isSameFile;
 
-import io.venation.file.EntryState;
-import io.venation.file.Owner;
+import io.venation.file.internal.EntryState;
+import io.venation.file.internal.Owner;
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,10 +2,10 @@ package io.venation.file.internal.target;
 
 import static io.venation.file.internal.target.EntryStates.isDirectory;
 
-import io.venation.file.EntryState;
-import io.venation.file.RawPath;
+import io.venation.file.internal.EntryState;
 import io.venation.file.internal.Failures;
 import io.venation.file.internal.PathBytes;
+import io.venation.file.internal.RawPath;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;

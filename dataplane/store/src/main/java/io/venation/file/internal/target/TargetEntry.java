@@ -1,10 +1,10 @@
 package io.venation.file.internal.target;
 
-import io.venation.file.EntryState;
-import io.venation.file.Owner;
-import io.venation.file.RawPath;
+import io.venation.file.internal.EntryState;
 import io.venation.file.internal.Failures;
+import io.venation.file.internal.Owner;
 import io.venation.file.internal.PathBytes;
+import io.venation.file.internal.RawPath;
 import io.venation.file.internal.SourceCalls;
 import io.venation.store.internal.LibC;
 import java.io.IOException;

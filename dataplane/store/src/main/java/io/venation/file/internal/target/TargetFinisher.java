@@ -6,11 +6,11 @@ import static io.venation.file.internal.target.EntryStates.isDirectory;
 import static io.venation.file.internal.target.EntryStates.isLink;
 import static io.venation.file.internal.target.EntryStates.isSameFile;
 
-import io.venation.file.EntryState;
-import io.venation.file.Owner;
-import io.venation.file.RawPath;
 import io.venation.file.internal.CopiedModes;
+import io.venation.file.internal.EntryState;
 import io.venation.file.internal.Failures;
+import io.venation.file.internal.Owner;
+import io.venation.file.internal.RawPath;
 import io.venation.store.internal.LibC;
 import java.io.DataInputStream;
 import java.io.IOException;

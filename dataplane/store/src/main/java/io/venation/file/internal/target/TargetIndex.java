@@ -1,6 +1,6 @@
 package io.venation.file.internal.target;
 
-import io.venation.file.EntryState;
+import io.venation.file.internal.EntryState;
 import io.venation.file.internal.Fingerprint;
 import io.venation.file.internal.PathBytes;
 import java.io.BufferedInputStream;

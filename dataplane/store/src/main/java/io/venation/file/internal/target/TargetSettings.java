@@ -1,8 +1,8 @@
 package io.venation.file.internal.target;
 
 import io.venation.file.FileTreeException;
-import io.venation.file.RawPath;
 import io.venation.file.internal.CopiedModes;
+import io.venation.file.internal.RawPath;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;

@@ -1,7 +1,7 @@
 package io.venation.file.internal.target;
 
-import io.venation.file.RawPath;
 import io.venation.file.internal.PathBytes;
+import io.venation.file.internal.RawPath;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;

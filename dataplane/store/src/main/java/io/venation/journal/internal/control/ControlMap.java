@@ -1,15 +1,15 @@
 package io.venation.journal.internal.control;
 
-import io.venation.codec.journal.JournalControlEncoder;
-import io.venation.codec.journal.PeerEntryEncoder;
 import io.venation.internal.SystemLock;
-import io.venation.journal.SegmentHeader;
-import io.venation.journal.StreamContent;
+import io.venation.internal.codec.journal.JournalControlEncoder;
+import io.venation.internal.codec.journal.PeerEntryEncoder;
 import io.venation.journal.internal.DiskMonitors;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.Timing;
 import io.venation.nativehash.internal.Futex;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,7 +1,7 @@
 package io.venation.journal.internal.control;
 
-import io.venation.codec.journal.JournalControlEncoder;
-import io.venation.journal.SegmentHeader;
+import io.venation.internal.codec.journal.JournalControlEncoder;
+import io.venation.journal.internal.SegmentHeader;
 
 /** Keeps the time by which segments age, in the control file. Any thread of any process. */
 public final class RetentionClock {

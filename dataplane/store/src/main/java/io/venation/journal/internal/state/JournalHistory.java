@@ -1,17 +1,17 @@
 package io.venation.journal.internal.state;
 
-import io.venation.codec.journal.HistoryEntryDecoder;
-import io.venation.codec.journal.HistoryEntryEncoder;
-import io.venation.codec.journal.HistoryKind;
-import io.venation.journal.SegmentHeader;
+import io.venation.internal.codec.journal.HistoryEntryDecoder;
+import io.venation.internal.codec.journal.HistoryEntryEncoder;
+import io.venation.internal.codec.journal.HistoryKind;
 import io.venation.journal.internal.ChainPosition;
-import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -181,7 +181,7 @@ public final class JournalHistory {
     }
 
     /** Adds a take-over, unless it is there already. */
-    private void add(final Epoch takeOver) {
+    private void add(final StreamEpoch takeOver) {
         final List<Entry> known = entries.stream().filter(Entry::isTakeOver).toList();
         if (known.stream().anyMatch(entry -> entry.id.equals(takeOver.id()))) {
             return;

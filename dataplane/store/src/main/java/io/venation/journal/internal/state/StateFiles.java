@@ -1,10 +1,10 @@
 package io.venation.journal.internal.state;
 
-import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.Fields;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

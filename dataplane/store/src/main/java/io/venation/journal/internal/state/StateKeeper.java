@@ -1,13 +1,13 @@
 package io.venation.journal.internal.state;
 
-import io.venation.journal.SegmentHeader;
-import io.venation.journal.StreamContent;
 import io.venation.journal.internal.Fields;
-import io.venation.journal.internal.Role;
+import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import io.venation.store.internal.SystemError;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -168,11 +168,11 @@ public final class StateKeeper {
                         state.lineage.withTakeOver(takeOver.id(), takeOver.sequence(), takeOver.chainHead()), leads, 0);
             }
             if (control.hintsCopy()) {
-                state.apply(new Role.Follow());
+                state.apply(new SiteRole.Follow());
             }
             state.isSettled = false;
         } else if (hasFollowed && state.role().leads()) {
-            state.apply(new Role.Follow());
+            state.apply(new SiteRole.Follow());
             state.isSettled = false;
         }
     }

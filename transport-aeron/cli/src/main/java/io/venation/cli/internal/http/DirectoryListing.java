@@ -1,9 +1,9 @@
 package io.venation.cli.internal.http;
 
-import io.venation.cli.Json;
 import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.EntryJson;
-import io.venation.file.RawPath;
+import io.venation.cli.internal.text.Json;
+import io.venation.file.internal.RawPath;
 import io.venation.object.ByteName;
 import io.venation.object.DirectoryEntry;
 import io.venation.object.DirectoryReader;
@@ -69,7 +69,7 @@ record DirectoryListing(DirectoryReader entries, Digest root) {
      * @param isSource whether links to directories lead to their listings even if they have an index page.
      */
     void writeHtml(
-            final Site site,
+            final PublishedObject site,
             final String address,
             final List<ByteName> path,
             final boolean isSource,

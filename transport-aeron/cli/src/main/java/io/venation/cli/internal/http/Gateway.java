@@ -87,13 +87,13 @@ public final class Gateway {
         answer(exchange, reader -> {
             final Digest digest = digest(label);
             if (digest != null) {
-                return new Site(Snapshots.shortened(digest), digest, "", true, store);
+                return new PublishedObject(Snapshots.shortened(digest), digest, "", true, store);
             }
             final Digest root = NAME.matcher(label).matches() ? names.apply(label) : null;
             if (root == null) {
                 throw new ShortAnswer(NOT_FOUND, label + ": nothing is published under this name");
             }
-            return new Site(label, reader.object(root).root(), "", false, store);
+            return new PublishedObject(label, reader.object(root).root(), "", false, store);
         });
     }
 
@@ -109,11 +109,11 @@ public final class Gateway {
         }
         final Digest root = Digest.parse(path.group(2));
         exchange.getResponseHeaders().set("Content-Security-Policy", "sandbox");
-        answer(exchange, _ -> new Site(Snapshots.shortened(root), root, path.group(1), true, store));
+        answer(exchange, _ -> new PublishedObject(Snapshots.shortened(root), root, path.group(1), true, store));
         return true;
     }
 
-    private void answer(final HttpExchange exchange, final Function<SiteReader, Site> site) throws IOException {
+    private void answer(final HttpExchange exchange, final Function<SiteReader, PublishedObject> site) throws IOException {
         exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
         try (exchange) {
             try {
@@ -129,7 +129,7 @@ public final class Gateway {
         }
     }
 
-    private void read(final HttpExchange exchange, final Function<SiteReader, Site> site) throws IOException {
+    private void read(final HttpExchange exchange, final Function<SiteReader, PublishedObject> site) throws IOException {
         if (!requests.tryAcquire()) {
             throw new ShortAnswer(
                     UNAVAILABLE, "This node is busy with " + REQUEST_LIMIT + " requests. Try again later");

@@ -1,8 +1,8 @@
 package io.venation.cli.internal.http;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
-import io.venation.graph.DigestSet;
+import io.venation.frame.internal.OffHeap;
+import io.venation.graph.internal.DigestSet;
 import io.venation.receipt.Digest;
 import io.venation.store.FrameSource;
 import java.lang.foreign.Arena;

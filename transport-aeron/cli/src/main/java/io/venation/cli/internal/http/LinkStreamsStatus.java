@@ -1,6 +1,6 @@
 package io.venation.cli.internal.http;
 
-import io.venation.cli.Json;
+import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.LinkStatusText;
 import io.venation.link.LinkMetrics;
 import io.venation.metrics.Metrics;

@@ -12,7 +12,7 @@ import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
 import io.venation.snapshot.Snapshot;
 import io.venation.snapshot.Snapshots;
-import io.venation.store.VerifyingSource;
+import io.venation.store.internal.VerifyingSource;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 
@@ -38,7 +38,7 @@ final class SiteReader {
     /**
      * Finds the object of a site. A snapshot stands for the object of which it was made.
      *
-     * @throws io.venation.cli.CommandFailure if the frame of the root is missing or damaged.
+     * @throws io.venation.cli.internal.process.CommandFailure if the frame of the root is missing or damaged.
      */
     StoredPath.Target object(final Digest root) {
         final RootKind kind = StoredPath.kind(source, root);

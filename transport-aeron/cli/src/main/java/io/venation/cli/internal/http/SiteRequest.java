@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
-import io.venation.cli.CommandFailure;
 import io.venation.cli.internal.option.StoredPath;
-import io.venation.file.RawPath;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.file.internal.RawPath;
 import io.venation.graph.RootKind;
 import io.venation.object.ByteName;
 import io.venation.object.DirectoryEntry;
@@ -51,13 +51,13 @@ final class SiteRequest {
 
     private final HttpExchange exchange;
     private final Headers headers;
-    private final Site site;
+    private final PublishedObject site;
     private final SiteReader reader;
     private final String path;
     private final List<ByteName> names;
     private final List<String> query;
 
-    SiteRequest(final HttpExchange exchange, final Site site, final SiteReader reader) {
+    SiteRequest(final HttpExchange exchange, final PublishedObject site, final SiteReader reader) {
         this.exchange = exchange;
         this.site = site;
         this.reader = reader;

@@ -2,7 +2,7 @@ package io.venation.cli.internal.option;
 
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.host.LowPriority;
 import io.venation.security.internal.HostAddresses;
 import io.venation.session.NodeConnections;

@@ -1,6 +1,6 @@
 package io.venation.cli.internal.option;
 
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import java.util.List;

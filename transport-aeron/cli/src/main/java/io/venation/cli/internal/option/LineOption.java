@@ -1,7 +1,6 @@
 package io.venation.cli.internal.option;
 
 import io.venation.aeron.LineOptions;
-import io.venation.cli.LineUnit;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;

@@ -1,6 +1,6 @@
 package io.venation.cli.internal.option;
 
-import io.venation.tuning.ChannelLimits;
+import io.venation.tuning.internal.ChannelLimits;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;

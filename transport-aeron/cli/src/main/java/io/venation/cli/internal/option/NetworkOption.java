@@ -1,12 +1,12 @@
 package io.venation.cli.internal.option;
 
-import io.venation.aeron.ChannelKeys;
 import io.venation.aeron.EmbeddedDriver;
-import io.venation.cli.Console;
-import io.venation.security.CipherWarmUp;
-import io.venation.security.EarlySocket;
+import io.venation.aeron.internal.encryption.ChannelKeys;
+import io.venation.cli.internal.process.Console;
 import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
+import io.venation.security.internal.CipherWarmUp;
+import io.venation.security.internal.EarlySocket;
 import io.venation.session.NodeConnections;
 import io.venation.session.SessionEndpoint;
 import io.venation.session.TcpFallback;

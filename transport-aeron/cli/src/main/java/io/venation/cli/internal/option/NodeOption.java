@@ -1,6 +1,6 @@
 package io.venation.cli.internal.option;
 
-import io.venation.cli.Console;
+import io.venation.cli.internal.process.Console;
 import io.venation.host.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Path;

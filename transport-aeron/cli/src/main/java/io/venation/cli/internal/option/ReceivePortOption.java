@@ -1,6 +1,6 @@
 package io.venation.cli.internal.option;
 
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,6 +1,6 @@
 package io.venation.cli.internal.option;
 
-import io.venation.cli.Console;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.text.OsError;
 import io.venation.file.Excludes;
 import io.venation.file.SourceOptions;

@@ -1,7 +1,7 @@
 package io.venation.cli.internal.option;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Signals;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;

@@ -1,10 +1,10 @@
 package io.venation.cli.internal.option;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.RawText;
-import io.venation.file.RawPath;
-import io.venation.graph.DigestSet;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.RawText;
+import io.venation.file.internal.RawPath;
 import io.venation.graph.RootKind;
+import io.venation.graph.internal.DigestSet;
 import io.venation.hashing.FrameKernels;
 import io.venation.object.ByteName;
 import io.venation.object.DirectoryEntry;

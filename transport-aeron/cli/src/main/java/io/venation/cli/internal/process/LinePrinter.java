@@ -1,6 +1,5 @@
 package io.venation.cli.internal.process;
 
-import io.venation.cli.Console;
 import io.venation.store.internal.SystemError;
 import java.io.IOException;
 import java.util.concurrent.ArrayBlockingQueue;

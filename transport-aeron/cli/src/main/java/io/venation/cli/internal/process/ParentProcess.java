@@ -1,7 +1,5 @@
 package io.venation.cli.internal.process;
 
-import io.venation.cli.ChildJvm;
-
 /** Watches the process that has started this one with {@link ChildJvm}. */
 public final class ParentProcess {
     /** System property: id of the process without which a child has no purpose. */

@@ -1,6 +1,5 @@
 package io.venation.cli.internal.process;
 
-import io.venation.cli.Console;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import me.tongfei.progressbar.ConsoleProgressBarConsumer;

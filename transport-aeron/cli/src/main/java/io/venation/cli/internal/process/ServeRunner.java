@@ -1,8 +1,6 @@
 package io.venation.cli.internal.process;
 
 import io.venation.aeron.EmbeddedDriver;
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
 import io.venation.cli.VenationMain;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

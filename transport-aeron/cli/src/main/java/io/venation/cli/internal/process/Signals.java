@@ -1,6 +1,5 @@
 package io.venation.cli.internal.process;
 
-import io.venation.cli.CommandFailure;
 import java.io.Closeable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -8,7 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 
 /**
- * Implements {@link io.venation.cli.Interruption}. A command that waits calls {@link #pause} instead of {@link #require}.
+ * Implements {@link io.venation.cli.internal.process.Interruption}. A command that waits calls {@link #pause} instead of {@link #require}.
  *
  * <p>The main thread is not interrupted: {@code close()} methods must still wait for the threads that use what they
  * close.

@@ -1,7 +1,5 @@
 package io.venation.cli.internal.process;
 
-import io.venation.cli.Console;
-import io.venation.cli.RawText;
 import io.venation.receipt.Digest;
 import io.venation.snapshot.Snapshots;
 import java.io.FileDescriptor;

@@ -1,6 +1,6 @@
 package io.venation.cli.internal.text;
 
-import io.venation.cli.RawText;
+import io.venation.cli.internal.process.RawText;
 import io.venation.object.DirectoryEntry;
 import io.venation.receipt.Digest;
 import java.time.Instant;

@@ -1,10 +1,9 @@
 package io.venation.cli.internal.text;
 
-import io.venation.cli.Json;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalDirectory;
-import io.venation.journal.JournalGap;
-import io.venation.journal.StreamContent;
+import io.venation.journal.internal.JournalDirectory;
+import io.venation.journal.internal.JournalGap;
+import io.venation.journal.internal.StreamContent;
 import io.venation.link.ConsumerStatus;
 import io.venation.link.GapNote;
 import io.venation.link.LinkMessageReader;

@@ -1,6 +1,6 @@
 package io.venation.cli.internal.text;
 
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import java.util.HexFormat;
 
 /** Formats the keys of ordered maps, which are arbitrary bytes, as text. */

@@ -2,8 +2,7 @@ package io.venation.cli.internal.text;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.host.NodeClient;
 import io.venation.host.NodeContext.Broadcast;
 import io.venation.ledger.Epoch;

@@ -1,6 +1,6 @@
 package io.venation.cli.internal.text;
 
-import io.venation.frame.LatticeCoordinates;
+import io.venation.frame.internal.LatticeCoordinates;
 import io.venation.host.BlockedPorts;
 import io.venation.host.DiskUsage;
 import io.venation.host.NodeMetrics;

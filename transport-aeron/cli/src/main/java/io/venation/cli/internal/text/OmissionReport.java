@@ -1,8 +1,7 @@
 package io.venation.cli.internal.text;
 
-import io.venation.cli.Console;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.process.Console;
 import io.venation.file.OmittedEntries;
 import java.util.List;
 import java.util.Locale;

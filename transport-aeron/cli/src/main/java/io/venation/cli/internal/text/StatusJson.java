@@ -1,6 +1,5 @@
 package io.venation.cli.internal.text;
 
-import io.venation.cli.Json;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Samples;
 import java.util.ArrayList;

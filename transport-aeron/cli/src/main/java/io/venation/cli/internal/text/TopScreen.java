@@ -1,7 +1,6 @@
 package io.venation.cli.internal.text;
 
-import io.venation.cli.Json;
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Samples;
 import io.venation.security.NodeId;

@@ -1,7 +1,7 @@
 package io.venation.cli.internal.trial;
 
 import io.venation.aeron.EmbeddedDriver;
-import io.venation.cli.RawText;
+import io.venation.cli.internal.process.RawText;
 import io.venation.cli.internal.trial.BankHistory.Value;
 import io.venation.host.Transactions;
 import io.venation.ledger.ConsistentRead;

@@ -1,13 +1,13 @@
 package io.venation.cli.internal.trial;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.trial.BankHistory.Value;
 import io.venation.host.NodeClient;
 import io.venation.ledger.Epoch;
-import io.venation.ledger.ReplicatedStateMachine;
 import io.venation.ledger.TransactionOutcome;
+import io.venation.ledger.internal.ReplicatedStateMachine;
 import io.venation.security.NodeId;
 import java.io.IOException;
 import java.time.Duration;

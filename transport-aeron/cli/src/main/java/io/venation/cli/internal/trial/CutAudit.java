@@ -1,13 +1,13 @@
 package io.venation.cli.internal.trial;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.RawText;
 import io.venation.cli.internal.command.ledger.LedgerText;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.RawText;
 import io.venation.cli.internal.process.Signals;
 import io.venation.host.NodeClient;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.OrderedMap;
-import io.venation.ledger.WriteConflict;
+import io.venation.ledger.internal.WriteConflict;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

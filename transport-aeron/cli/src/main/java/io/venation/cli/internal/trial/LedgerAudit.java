@@ -1,15 +1,15 @@
 package io.venation.cli.internal.trial;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.RawText;
 import io.venation.cli.internal.command.ledger.LedgerText;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.RawText;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.trial.MapHistory.Event;
 import io.venation.host.NodeClient;
 import io.venation.ledger.CertifiedMap;
-import io.venation.ledger.MapProof;
-import io.venation.ledger.ReplicatedStateMachine;
 import io.venation.ledger.StateProof;
+import io.venation.ledger.internal.MapProof;
+import io.venation.ledger.internal.ReplicatedStateMachine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,15 +1,14 @@
 package io.venation.cli.internal.trial;
 
-import io.venation.cli.Console;
-import io.venation.cli.CutNetwork;
-import io.venation.cli.RawText;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.RawText;
 import io.venation.host.NodeClient;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerState;
-import io.venation.ledger.MapProof;
 import io.venation.ledger.OrderedMap;
 import io.venation.ledger.StateProof;
-import io.venation.nativehash.ProcessDirectory;
+import io.venation.ledger.internal.MapProof;
+import io.venation.nativehash.internal.ProcessDirectory;
 import io.venation.security.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;

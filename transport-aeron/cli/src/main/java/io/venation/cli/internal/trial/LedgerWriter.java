@@ -1,6 +1,6 @@
 package io.venation.cli.internal.trial;
 
-import io.venation.cli.RawText;
+import io.venation.cli.internal.process.RawText;
 import io.venation.cli.internal.trial.MapHistory.Event;
 import io.venation.host.NodeClient;
 import io.venation.ledger.CertifiedMap;

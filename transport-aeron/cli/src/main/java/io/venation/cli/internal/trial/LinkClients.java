@@ -1,6 +1,6 @@
 package io.venation.cli.internal.trial;
 
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.journal.Retention;
 import io.venation.link.Acknowledgement;
 import io.venation.link.LinkMessageReader;

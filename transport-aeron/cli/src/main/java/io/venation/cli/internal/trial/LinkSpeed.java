@@ -1,11 +1,10 @@
 package io.venation.cli.internal.trial;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.ReservedPorts;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
 import io.venation.log.Log;
 import io.venation.log.Site;
-import io.venation.nativehash.ProcessDirectory;
+import io.venation.nativehash.internal.ProcessDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

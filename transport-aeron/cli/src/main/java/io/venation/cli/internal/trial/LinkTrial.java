@@ -1,15 +1,14 @@
 package io.venation.cli.internal.trial;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
-import io.venation.cli.CutNetwork;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Signals;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.link.Acknowledgement;
 import io.venation.link.MessageProof;
 import io.venation.link.internal.scrub.Verification;
-import io.venation.nativehash.ProcessDirectory;
+import io.venation.nativehash.internal.ProcessDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

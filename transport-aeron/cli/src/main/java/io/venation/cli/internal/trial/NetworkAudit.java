@@ -1,7 +1,7 @@
 package io.venation.cli.internal.trial;
 
-import io.venation.cli.CommandFailure;
 import io.venation.cli.internal.option.StoredPath;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.DigestAlgorithm;
@@ -15,7 +15,7 @@ import io.venation.object.ObjectReader;
 import io.venation.object.ObjectWriter;
 import io.venation.receipt.Digest;
 import io.venation.replica.FetchListener;
-import io.venation.replica.ReplicaFetch;
+import io.venation.replica.internal.ReplicaFetch;
 import io.venation.store.FrameSink;
 import io.venation.store.MemoryFrameStore;
 import io.venation.store.StoreOptions;

@@ -1,10 +1,10 @@
 package io.venation.cli.internal.trial;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.venation.cam.StoreLedger;
-import io.venation.cam.StoreMessage.State;
-import io.venation.cli.Console;
+import io.venation.cam.internal.StoreLedger;
+import io.venation.cam.internal.StoreMessage.State;
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.StatusJson;
 import io.venation.frame.LatticeFrame;

@@ -1,6 +1,6 @@
 package io.venation.cli.internal.trial;
 
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
 import io.venation.host.NodeClient;
 import io.venation.ledger.Epoch;

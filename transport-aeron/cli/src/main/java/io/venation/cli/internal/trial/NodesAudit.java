@@ -1,8 +1,8 @@
 package io.venation.cli.internal.trial;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.NodeClient.Delivery;
 import io.venation.node.Certificate;

@@ -2,12 +2,11 @@ package io.venation.cli.internal.trial;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.venation.cli.Console;
-import io.venation.cli.CutNetwork;
 import io.venation.cli.internal.command.node.NodeTellCommand;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.text.NodeReport;
-import io.venation.host.DeliveryProof;
 import io.venation.host.NodeClient.Delivery;
+import io.venation.host.internal.DeliveryProof;
 import io.venation.overlay.Member;
 import io.venation.security.NodeId;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.venation.cli.internal.trial;
 
-import io.venation.cli.Console;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.NodeClient;
 import io.venation.ledger.Epoch;

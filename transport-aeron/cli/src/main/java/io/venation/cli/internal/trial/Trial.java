@@ -1,9 +1,8 @@
 package io.venation.cli.internal.trial;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
-import io.venation.cli.CutNetwork;
 import io.venation.cli.internal.http.PageServer;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Signals;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,6 @@
 package io.venation.cli.internal.trial;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.CutNetwork;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.link.Failover;
 import io.venation.link.internal.arbiter.EtcdArbiter;
 import io.venation.link.internal.arbiter.RecordClient;

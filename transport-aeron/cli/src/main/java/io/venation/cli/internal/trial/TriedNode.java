@@ -1,9 +1,9 @@
 package io.venation.cli.internal.trial;
 
-import io.venation.cli.ChildJvm;
-import io.venation.cli.CommandFailure;
 import io.venation.cli.internal.option.PasswordOption;
 import io.venation.cli.internal.option.RunningNodeOption;
+import io.venation.cli.internal.process.ChildJvm;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.DistributedCAM;

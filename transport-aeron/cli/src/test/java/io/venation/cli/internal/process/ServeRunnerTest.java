@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.EmbeddedDriver;
-import io.venation.cli.CommandFailure;
 import io.venation.cli.CommandRun;
-import io.venation.cli.Console;
 import io.venation.hashing.Kernels;
 import io.venation.peer.ServeAgent;
 import io.venation.peer.ServeOptions;

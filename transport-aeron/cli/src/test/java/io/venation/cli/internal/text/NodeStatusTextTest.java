@@ -3,7 +3,6 @@ package io.venation.cli.internal.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.venation.aeron.FreePort;
-import io.venation.cli.Json;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeDirectory;
 import io.venation.host.NodeStatus;

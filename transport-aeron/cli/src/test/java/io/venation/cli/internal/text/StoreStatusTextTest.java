@@ -7,7 +7,6 @@ import io.venation.cam.Shard;
 import io.venation.cam.ShardMap;
 import io.venation.cam.ShardStatus;
 import io.venation.cam.ShardStatus.Reason;
-import io.venation.cli.Json;
 import io.venation.host.DiskUsage;
 import io.venation.host.NodeStatus;
 import io.venation.host.StoreStatus;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.cluster.codecs.CanvassPositionEncoder;
 import io.aeron.cluster.codecs.MessageHeaderEncoder;
 import io.aeron.cluster.codecs.NewLeadershipTermEncoder;
-import io.venation.cli.CutNetwork;
+import io.venation.cli.internal.trial.CutNetwork;
 import io.venation.host.NodeContext;
 import io.venation.host.Polling;
 import io.venation.ledger.Outcome;

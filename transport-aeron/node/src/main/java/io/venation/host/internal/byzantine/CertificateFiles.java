@@ -1,11 +1,11 @@
 package io.venation.host.internal.byzantine;
 
-import io.venation.consensus.Branches;
+import io.venation.consensus.internal.Branches;
 import io.venation.internal.PrivateFiles;
 import io.venation.ledger.Epoch;
-import io.venation.node.Message;
+import io.venation.node.internal.Message;
 import io.venation.receipt.Digest;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

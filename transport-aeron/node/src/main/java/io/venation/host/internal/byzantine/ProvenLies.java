@@ -1,11 +1,11 @@
 package io.venation.host.internal.byzantine;
 
-import io.venation.consensus.Evidence;
+import io.venation.consensus.internal.Evidence;
 import io.venation.internal.PrivateFiles;
 import io.venation.node.Certificate;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;

@@ -1,9 +1,9 @@
 package io.venation.host.internal.byzantine;
 
 import io.venation.host.internal.runtime.NodeFiles;
-import io.venation.node.Host;
-import io.venation.node.HostDecorator;
-import io.venation.node.Message;
+import io.venation.node.internal.Host;
+import io.venation.node.internal.HostDecorator;
+import io.venation.node.internal.Message;
 import io.venation.receipt.Digest;
 import java.io.IOException;
 import org.agrona.ErrorHandler;

@@ -1,9 +1,9 @@
 package io.venation.host.internal.cluster;
 
-import io.venation.codec.cluster.MessageHeaderEncoder;
-import io.venation.codec.cluster.NamedEncoder;
-import io.venation.codec.cluster.PrepareEncoder;
 import io.venation.host.internal.connection.DigestCodec;
+import io.venation.internal.codec.cluster.MessageHeaderEncoder;
+import io.venation.internal.codec.cluster.NamedEncoder;
+import io.venation.internal.codec.cluster.PrepareEncoder;
 import io.venation.ledger.Epoch;
 import io.venation.receipt.Digest;
 import java.util.Arrays;

@@ -9,10 +9,10 @@ import io.aeron.archive.client.ArchiveException;
 import io.aeron.cluster.RecordingLog;
 import io.aeron.cluster.service.ClusterTerminationException;
 import io.aeron.exceptions.AeronException;
-import io.venation.aeron.ChannelNodes;
 import io.venation.aeron.EmbeddedDriver;
-import io.venation.aeron.WorkSignal;
-import io.venation.frame.OffHeap;
+import io.venation.aeron.internal.encryption.ChannelNodes;
+import io.venation.aeron.internal.idle.WorkSignal;
+import io.venation.frame.internal.OffHeap;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ import org.agrona.concurrent.SleepingIdleStrategy;
 /**
  * Contains what the clusters of all epochs of a ledger share at one node: the media driver, the archive with their logs, and a directory.
  *
- * <p>Port 1 of the node, see {@link io.venation.aeron.ChannelNodes}, is enough for everything except the log, which needs two sockets of
+ * <p>Port 1 of the node, see {@link io.venation.aeron.internal.encryption.ChannelNodes}, is enough for everything except the log, which needs two sockets of
  * its own in each epoch: see {@link ClusterStreams}. Thread-safe.
  */
 public final class ClusterSite implements AutoCloseable {

@@ -2,7 +2,7 @@ package io.venation.host.internal.cluster;
 
 import io.aeron.archive.client.AeronArchive;
 import io.venation.ledger.Epoch;
-import io.venation.ledger.LedgerDefinition;
+import io.venation.ledger.internal.LedgerDefinition;
 import java.util.List;
 import java.util.stream.IntStream;
 

@@ -1,14 +1,14 @@
 package io.venation.host.internal.cluster;
 
-import io.venation.aeron.ChannelNodes;
-import io.venation.codec.cluster.ReceiptEncoder;
+import io.venation.aeron.internal.encryption.ChannelNodes;
 import io.venation.host.internal.runtime.NodeThread;
-import io.venation.ledger.Clusters;
+import io.venation.internal.codec.cluster.ReceiptEncoder;
 import io.venation.ledger.CommitReceipt;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.EpochHistory;
-import io.venation.ledger.LedgerNode;
 import io.venation.ledger.LedgerState;
+import io.venation.ledger.internal.Clusters;
+import io.venation.ledger.internal.LedgerNode;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
 import io.venation.security.internal.HostAddresses;

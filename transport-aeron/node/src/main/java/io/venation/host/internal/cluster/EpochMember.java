@@ -17,7 +17,7 @@ import io.venation.host.internal.cluster.ClusterStreams.Stream;
 import io.venation.host.internal.runtime.NodeThread;
 import io.venation.ledger.Epoch;
 import io.venation.security.NodeId;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.venation.ledger.internal.MemberRecord;
 import io.venation.ledger.internal.MemberRecord.LogMark;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

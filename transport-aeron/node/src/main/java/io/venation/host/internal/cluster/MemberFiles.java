@@ -8,7 +8,7 @@ import io.venation.ledger.LedgerState;
 import io.venation.ledger.internal.MemberRecord;
 import io.venation.ledger.internal.MemberRecord.LogMark;
 import io.venation.receipt.Digest;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;

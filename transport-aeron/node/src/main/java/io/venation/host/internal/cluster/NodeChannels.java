@@ -1,9 +1,9 @@
 package io.venation.host.internal.cluster;
 
-import io.venation.aeron.ChannelNodes;
+import io.venation.aeron.internal.encryption.ChannelNodes;
 import io.venation.receipt.Digest;
-import io.venation.security.DatagramKeys;
 import io.venation.security.NodeId;
+import io.venation.security.internal.DatagramKeys;
 import io.venation.security.internal.HostAddresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,12 +2,12 @@ package io.venation.host.internal.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.venation.codec.node.BooleanType;
-import io.venation.codec.node.FailureEncoder;
-import io.venation.codec.node.MessageHeaderEncoder;
-import io.venation.codec.node.StateFrameEncoder;
-import io.venation.codec.node.StatusEncoder;
-import io.venation.security.MessageOutput;
+import io.venation.internal.codec.node.BooleanType;
+import io.venation.internal.codec.node.FailureEncoder;
+import io.venation.internal.codec.node.MessageHeaderEncoder;
+import io.venation.internal.codec.node.StateFrameEncoder;
+import io.venation.internal.codec.node.StatusEncoder;
+import io.venation.security.internal.MessageOutput;
 import java.io.IOException;
 import java.util.function.BiFunction;
 import org.agrona.MutableDirectBuffer;

@@ -1,8 +1,8 @@
 package io.venation.host.internal.connection;
 
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
-import io.venation.session.ControlText;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.session.internal.ControlText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

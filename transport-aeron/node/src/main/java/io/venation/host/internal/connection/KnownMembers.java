@@ -2,11 +2,11 @@ package io.venation.host.internal.connection;
 
 import io.venation.overlay.Member;
 import io.venation.receipt.Digest;
-import io.venation.security.DatagramKeys;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
 import io.venation.security.Permission;
 import io.venation.security.TrustedNode;
+import io.venation.security.internal.DatagramKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,15 +1,15 @@
 package io.venation.host.internal.connection;
 
-import io.venation.codec.node.BooleanType;
-import io.venation.codec.node.GetProvisionalDecoder;
-import io.venation.codec.node.GetProvisionalEncoder;
-import io.venation.codec.node.MessageHeaderDecoder;
-import io.venation.codec.node.MessageHeaderEncoder;
-import io.venation.codec.node.ProvisionalEntriesDecoder;
-import io.venation.codec.node.ProvisionalEntriesEncoder;
-import io.venation.codec.node.PutProvisionalDecoder;
-import io.venation.codec.node.PutProvisionalEncoder;
-import io.venation.tree.TreeNodeLayout;
+import io.venation.internal.codec.node.BooleanType;
+import io.venation.internal.codec.node.GetProvisionalDecoder;
+import io.venation.internal.codec.node.GetProvisionalEncoder;
+import io.venation.internal.codec.node.MessageHeaderDecoder;
+import io.venation.internal.codec.node.MessageHeaderEncoder;
+import io.venation.internal.codec.node.ProvisionalEntriesDecoder;
+import io.venation.internal.codec.node.ProvisionalEntriesEncoder;
+import io.venation.internal.codec.node.PutProvisionalDecoder;
+import io.venation.internal.codec.node.PutProvisionalEncoder;
+import io.venation.tree.internal.TreeNodeLayout;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.NavigableMap;

@@ -2,13 +2,13 @@ package io.venation.host.internal.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.venation.codec.node.FailureDecoder;
-import io.venation.codec.node.MessageHeaderDecoder;
-import io.venation.codec.node.MessageHeaderEncoder;
+import io.venation.internal.codec.node.FailureDecoder;
+import io.venation.internal.codec.node.MessageHeaderDecoder;
+import io.venation.internal.codec.node.MessageHeaderEncoder;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.security.NodeId;
-import io.venation.session.ControlText;
+import io.venation.session.internal.ControlText;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

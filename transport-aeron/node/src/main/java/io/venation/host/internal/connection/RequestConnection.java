@@ -1,25 +1,25 @@
 package io.venation.host.internal.connection;
 
-import io.venation.codec.node.AdmittedDecoder;
-import io.venation.codec.node.BooleanType;
-import io.venation.codec.node.FailureDecoder;
-import io.venation.codec.node.GetWorkEncoder;
-import io.venation.codec.node.JoinEncoder;
-import io.venation.codec.node.JoinedDecoder;
-import io.venation.codec.node.MessageHeaderDecoder;
-import io.venation.codec.node.MessageHeaderEncoder;
-import io.venation.codec.node.ProveEncoder;
-import io.venation.codec.node.StatusDecoder;
-import io.venation.codec.node.WorkDecoder;
 import io.venation.host.internal.runtime.Founding;
+import io.venation.internal.codec.node.AdmittedDecoder;
+import io.venation.internal.codec.node.BooleanType;
+import io.venation.internal.codec.node.FailureDecoder;
+import io.venation.internal.codec.node.GetWorkEncoder;
+import io.venation.internal.codec.node.JoinEncoder;
+import io.venation.internal.codec.node.JoinedDecoder;
+import io.venation.internal.codec.node.MessageHeaderDecoder;
+import io.venation.internal.codec.node.MessageHeaderEncoder;
+import io.venation.internal.codec.node.ProveEncoder;
+import io.venation.internal.codec.node.StatusDecoder;
+import io.venation.internal.codec.node.WorkDecoder;
 import io.venation.ledger.Epoch;
 import io.venation.receipt.Digest;
-import io.venation.security.ConnectionHandler;
-import io.venation.security.ConnectionKeys;
 import io.venation.security.KeyDirectory;
-import io.venation.security.KeyNumbers;
-import io.venation.security.MessageOutput;
-import io.venation.security.SecureClient;
+import io.venation.security.internal.ConnectionHandler;
+import io.venation.security.internal.ConnectionKeys;
+import io.venation.security.internal.KeyNumbers;
+import io.venation.security.internal.MessageOutput;
+import io.venation.security.internal.SecureClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -43,7 +43,7 @@ public final class RequestConnection implements AutoCloseable {
     /** Time for an answer, in addition to the deadline of a request. */
     public static final long ANSWER_MS = 10_000;
 
-    /** The work that makes a stranger a guest of a public network: see {@link io.venation.guest.ProofOfWork}. */
+    /** The work that makes a stranger a guest of a public network: see {@link io.venation.guest.internal.ProofOfWork}. */
     public record Work(Digest network, Digest beacon, long day) {}
 
     /** Reports that no connection is possible now. Another attempt can succeed. */

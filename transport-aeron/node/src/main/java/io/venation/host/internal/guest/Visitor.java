@@ -1,13 +1,13 @@
 package io.venation.host.internal.guest;
 
-import io.venation.guest.ProofOfWork;
+import io.venation.guest.internal.ProofOfWork;
 import io.venation.hashing.Kernels;
 import io.venation.host.Invitation;
 import io.venation.host.internal.connection.RequestConnection;
 import io.venation.host.internal.runtime.NodeFiles;
-import io.venation.ledger.Beacon;
+import io.venation.ledger.internal.Beacon;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.LocalDate;

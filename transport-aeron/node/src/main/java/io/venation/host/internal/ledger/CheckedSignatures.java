@@ -2,8 +2,8 @@ package io.venation.host.internal.ledger;
 
 import io.venation.node.Certificate;
 import io.venation.node.Signature;
-import io.venation.node.Signer;
 import io.venation.node.Statement;
+import io.venation.node.internal.Signer;
 import io.venation.receipt.Digest;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;

@@ -2,9 +2,9 @@ package io.venation.host.internal.ledger;
 
 import io.venation.host.internal.connection.NodeCounters;
 import io.venation.ledger.Ledger;
-import io.venation.ledger.LedgerClient;
-import io.venation.ledger.LedgerNode;
 import io.venation.ledger.Outcome;
+import io.venation.ledger.internal.LedgerClient;
+import io.venation.ledger.internal.LedgerNode;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -3,7 +3,7 @@ package io.venation.host.internal.ledger;
 import io.venation.host.internal.cluster.EpochClusters;
 import io.venation.host.internal.runtime.NodeThread;
 import io.venation.ledger.Epoch;
-import io.venation.ledger.LedgerNode;
+import io.venation.ledger.internal.LedgerNode;
 import io.venation.receipt.Digest;
 import java.util.List;
 import java.util.Set;

@@ -1,13 +1,13 @@
 package io.venation.host.internal.ledger;
 
-import io.venation.codec.cluster.FrameEncoder;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.host.internal.cluster.ClusterCodec;
 import io.venation.host.internal.connection.NodeCounters;
 import io.venation.host.internal.runtime.NodeThread;
+import io.venation.internal.codec.cluster.FrameEncoder;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.store.FrameSource;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,10 +1,10 @@
 package io.venation.host.internal.ledger;
 
-import io.venation.aeron.WorkSignal;
-import io.venation.consensus.ConsensusClusters;
+import io.venation.aeron.internal.idle.WorkSignal;
+import io.venation.consensus.internal.ConsensusClusters;
 import io.venation.host.internal.cluster.EpochClusters;
 import io.venation.ledger.Epoch;
-import io.venation.ledger.LedgerNode;
+import io.venation.ledger.internal.LedgerNode;
 import io.venation.receipt.Digest;
 import java.util.concurrent.atomic.AtomicBoolean;
 

@@ -1,7 +1,7 @@
 package io.venation.host.internal.ledger;
 
-import io.venation.ledger.LedgerNode;
-import io.venation.ledger.LedgerProtocol;
+import io.venation.ledger.internal.LedgerNode;
+import io.venation.ledger.internal.LedgerProtocol;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Samples;
 import io.venation.overlay.Member;

@@ -1,7 +1,7 @@
 package io.venation.host.internal.ledger;
 
 import io.venation.host.internal.runtime.NodeThread;
-import io.venation.ledger.LedgerNode;
+import io.venation.ledger.internal.LedgerNode;
 import io.venation.store.MappedFrameStore;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

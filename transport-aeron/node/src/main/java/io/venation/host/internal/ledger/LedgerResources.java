@@ -6,7 +6,7 @@ import io.venation.host.internal.cluster.NodeChannels;
 import io.venation.host.internal.connection.KnownMembers;
 import io.venation.host.internal.connection.Peers;
 import io.venation.receipt.Digest;
-import io.venation.security.DatagramKeys;
+import io.venation.security.internal.DatagramKeys;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,12 +1,12 @@
 package io.venation.host.internal.ledger;
 
-import io.venation.ledger.Beacon;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.CommitReceipt;
 import io.venation.ledger.EpochHistory;
-import io.venation.ledger.LedgerDefinition;
 import io.venation.ledger.LedgerState;
 import io.venation.ledger.StateProof;
+import io.venation.ledger.internal.Beacon;
+import io.venation.ledger.internal.LedgerDefinition;
 import io.venation.node.Certificate;
 import io.venation.receipt.Digest;
 import java.util.List;

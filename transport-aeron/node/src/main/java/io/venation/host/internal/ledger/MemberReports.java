@@ -1,12 +1,12 @@
 package io.venation.host.internal.ledger;
 
-import io.venation.codec.cluster.LogLostEncoder;
-import io.venation.codec.cluster.PresentEncoder;
 import io.venation.host.internal.cluster.ClusterCodec;
 import io.venation.host.internal.cluster.EpochClusters;
+import io.venation.internal.codec.cluster.LogLostEncoder;
+import io.venation.internal.codec.cluster.PresentEncoder;
 import io.venation.ledger.Epoch;
-import io.venation.ledger.LedgerNode;
 import io.venation.ledger.LedgerState;
+import io.venation.ledger.internal.LedgerNode;
 import io.venation.receipt.Digest;
 import java.util.function.BiConsumer;
 

@@ -1,16 +1,16 @@
 package io.venation.host.internal.ledger;
 
-import io.venation.codec.cluster.MessageHeaderDecoder;
-import io.venation.codec.cluster.NamedDecoder;
 import io.venation.host.internal.connection.DigestCodec;
 import io.venation.host.internal.runtime.KeySigner;
+import io.venation.internal.codec.cluster.MessageHeaderDecoder;
+import io.venation.internal.codec.cluster.NamedDecoder;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.Epoch;
-import io.venation.ledger.LedgerCreation;
-import io.venation.ledger.LedgerDefinition;
 import io.venation.ledger.LedgerState;
-import io.venation.ledger.OldLocks;
 import io.venation.ledger.StateProof;
+import io.venation.ledger.internal.LedgerCreation;
+import io.venation.ledger.internal.LedgerDefinition;
+import io.venation.ledger.internal.OldLocks;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
 import io.venation.security.NodeKey;

@@ -1,18 +1,18 @@
 package io.venation.host.internal.ledger;
 
 import io.venation.graph.NodeVisitor;
-import io.venation.graph.RootWalk;
+import io.venation.graph.internal.RootWalk;
 import io.venation.hashing.FrameKernels;
 import io.venation.host.internal.cluster.LogCheck;
 import io.venation.object.FrameFault;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.Scrub;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
 import io.venation.store.StoreListener;
 import io.venation.store.StoreOptions;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;

@@ -1,8 +1,8 @@
 package io.venation.host.internal.ledger;
 
-import io.venation.graph.FrameReference;
 import io.venation.graph.NodeVisitor;
-import io.venation.graph.RootWalk;
+import io.venation.graph.internal.FrameReference;
+import io.venation.graph.internal.RootWalk;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.object.FrameFault;

@@ -1,10 +1,10 @@
 package io.venation.host.internal.ledger;
 
-import io.venation.codec.cluster.BooleanType;
-import io.venation.codec.cluster.ProbingEncoder;
 import io.venation.host.internal.cluster.ClusterCodec;
 import io.venation.host.internal.cluster.EpochClusters;
 import io.venation.host.internal.cluster.UdpProbes;
+import io.venation.internal.codec.cluster.BooleanType;
+import io.venation.internal.codec.cluster.ProbingEncoder;
 import io.venation.receipt.Digest;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,17 +1,17 @@
 package io.venation.host.internal.request;
 
-import io.venation.codec.node.BooleanType;
-import io.venation.codec.node.JoinDecoder;
-import io.venation.codec.node.JoinedEncoder;
 import io.venation.host.internal.connection.AnswerSender;
 import io.venation.host.internal.connection.DigestCodec;
 import io.venation.host.internal.runtime.Founding;
 import io.venation.host.internal.runtime.InvitationSecrets;
 import io.venation.host.internal.runtime.NodeFiles;
-import io.venation.security.MessageOutput;
+import io.venation.internal.codec.node.BooleanType;
+import io.venation.internal.codec.node.JoinDecoder;
+import io.venation.internal.codec.node.JoinedEncoder;
 import io.venation.security.Permission;
 import io.venation.security.TrustedNode;
 import io.venation.security.TrustedNodes;
+import io.venation.security.internal.MessageOutput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

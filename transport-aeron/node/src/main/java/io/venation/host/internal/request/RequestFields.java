@@ -2,17 +2,17 @@ package io.venation.host.internal.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.venation.codec.node.BooleanType;
-import io.venation.codec.node.MessageHeaderDecoder;
-import io.venation.codec.node.SubmitDecoder;
 import io.venation.host.internal.connection.RequestCodec;
+import io.venation.internal.codec.node.BooleanType;
+import io.venation.internal.codec.node.MessageHeaderDecoder;
+import io.venation.internal.codec.node.SubmitDecoder;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.Ledger;
-import io.venation.ledger.LedgerDefinition;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.ledger.internal.LedgerDefinition;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.security.NodeId;
-import io.venation.session.ControlText;
-import io.venation.tree.TreeNodeLayout;
+import io.venation.session.internal.ControlText;
+import io.venation.tree.internal.TreeNodeLayout;
 import java.io.IOException;
 import java.util.List;
 import org.agrona.DirectBuffer;

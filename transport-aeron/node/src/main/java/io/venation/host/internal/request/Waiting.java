@@ -2,7 +2,7 @@ package io.venation.host.internal.request;
 
 import io.venation.host.internal.connection.AnswerSender;
 import io.venation.host.internal.runtime.NodeThread;
-import io.venation.security.MessageOutput;
+import io.venation.security.internal.MessageOutput;
 import io.venation.tree.TreeDamageException;
 import java.io.IOException;
 import java.util.concurrent.CompletionException;

@@ -1,8 +1,8 @@
 package io.venation.host.internal.runtime;
 
 import io.venation.node.Signature;
-import io.venation.node.Signer;
 import io.venation.node.Statement;
+import io.venation.node.internal.Signer;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeKey;
 import java.util.concurrent.Executor;

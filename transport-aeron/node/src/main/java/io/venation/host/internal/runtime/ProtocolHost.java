@@ -1,10 +1,10 @@
 package io.venation.host.internal.runtime;
 
-import io.venation.node.Host;
-import io.venation.node.Message;
-import io.venation.node.MessageCodec;
-import io.venation.node.Signer;
-import io.venation.node.StateChange;
+import io.venation.node.internal.Host;
+import io.venation.node.internal.Message;
+import io.venation.node.internal.MessageCodec;
+import io.venation.node.internal.Signer;
+import io.venation.node.internal.StateChange;
 import io.venation.receipt.Digest;
 import java.io.IOException;
 import java.util.Arrays;

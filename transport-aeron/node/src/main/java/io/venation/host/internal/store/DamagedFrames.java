@@ -4,7 +4,7 @@ import io.venation.host.internal.connection.DigestCodec;
 import io.venation.host.internal.runtime.NodeFiles;
 import io.venation.host.internal.runtime.NodeThread;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package io.venation.host.internal.store;
 
-import io.venation.codec.node.GetDiskUsageEncoder;
 import io.venation.host.DiskUsage;
 import io.venation.host.internal.connection.RequestCodec;
 import io.venation.host.internal.runtime.NodeThread;
+import io.venation.internal.codec.node.GetDiskUsageEncoder;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;
 import java.util.Collection;

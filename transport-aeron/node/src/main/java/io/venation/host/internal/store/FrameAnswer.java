@@ -1,18 +1,18 @@
 package io.venation.host.internal.store;
 
-import io.venation.codec.node.FramesReadDecoder;
-import io.venation.codec.node.FramesReadEncoder;
-import io.venation.codec.node.MessageHeaderDecoder;
-import io.venation.codec.node.MessageHeaderEncoder;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.host.internal.connection.DigestCodec;
+import io.venation.internal.codec.node.FramesReadDecoder;
+import io.venation.internal.codec.node.FramesReadEncoder;
+import io.venation.internal.codec.node.MessageHeaderDecoder;
+import io.venation.internal.codec.node.MessageHeaderEncoder;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
-import io.venation.security.MessageOutput;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.security.internal.MessageOutput;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,17 +1,17 @@
 package io.venation.host.internal.store;
 
-import io.venation.codec.node.BooleanType;
-import io.venation.codec.node.CheckFramesDecoder;
-import io.venation.codec.node.CheckFramesEncoder;
-import io.venation.codec.node.FramesCheckedDecoder;
-import io.venation.codec.node.FramesCheckedEncoder;
 import io.venation.host.internal.connection.AnswerSender;
 import io.venation.host.internal.connection.DigestCodec;
 import io.venation.host.internal.connection.RequestCodec;
 import io.venation.host.internal.runtime.NodeThread;
+import io.venation.internal.codec.node.BooleanType;
+import io.venation.internal.codec.node.CheckFramesDecoder;
+import io.venation.internal.codec.node.CheckFramesEncoder;
+import io.venation.internal.codec.node.FramesCheckedDecoder;
+import io.venation.internal.codec.node.FramesCheckedEncoder;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
-import io.venation.security.MessageOutput;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.security.internal.MessageOutput;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,18 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.cam.DeduplicationNetwork.Result.Stored;
 import io.venation.cam.ShardMap;
-import io.venation.cam.StoreCodec;
-import io.venation.codec.cam.MessageHeaderDecoder;
-import io.venation.codec.node.BooleanType;
-import io.venation.codec.node.CheckFramesDecoder;
-import io.venation.codec.node.DiskUsageDecoder;
-import io.venation.codec.node.DiskUsageEncoder;
-import io.venation.codec.node.FramesCheckedDecoder;
-import io.venation.codec.node.FramesPutEncoder;
-import io.venation.codec.node.FramesReadDecoder;
-import io.venation.codec.node.GetDiskUsageDecoder;
-import io.venation.codec.node.PutFramesDecoder;
-import io.venation.codec.node.ReadFramesDecoder;
+import io.venation.cam.internal.StoreCodec;
 import io.venation.host.DiskUsage;
 import io.venation.host.internal.connection.AnswerSender;
 import io.venation.host.internal.connection.DigestCodec;
@@ -23,11 +12,22 @@ import io.venation.host.internal.connection.NodeCounters;
 import io.venation.host.internal.connection.RequestCodec;
 import io.venation.host.internal.runtime.Inbox;
 import io.venation.host.internal.runtime.NodeThread;
-import io.venation.node.Message;
+import io.venation.internal.codec.cam.MessageHeaderDecoder;
+import io.venation.internal.codec.node.BooleanType;
+import io.venation.internal.codec.node.CheckFramesDecoder;
+import io.venation.internal.codec.node.DiskUsageDecoder;
+import io.venation.internal.codec.node.DiskUsageEncoder;
+import io.venation.internal.codec.node.FramesCheckedDecoder;
+import io.venation.internal.codec.node.FramesPutEncoder;
+import io.venation.internal.codec.node.FramesReadDecoder;
+import io.venation.internal.codec.node.GetDiskUsageDecoder;
+import io.venation.internal.codec.node.PutFramesDecoder;
+import io.venation.internal.codec.node.ReadFramesDecoder;
+import io.venation.node.internal.Message;
 import io.venation.receipt.Digest;
-import io.venation.security.MessageOutput;
 import io.venation.security.Permission;
-import io.venation.session.ControlText;
+import io.venation.security.internal.MessageOutput;
+import io.venation.session.internal.ControlText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
@@ -167,8 +167,8 @@ public class FrameMessages {
 
     /** Returns the permission that a user needs for a request. */
     public static Permission.Kind permission(final DirectBuffer message) {
-        final io.venation.codec.node.MessageHeaderDecoder header =
-                new io.venation.codec.node.MessageHeaderDecoder().wrap(message, 0);
+        final io.venation.internal.codec.node.MessageHeaderDecoder header =
+                new io.venation.internal.codec.node.MessageHeaderDecoder().wrap(message, 0);
         if (header.templateId() != PutFramesDecoder.TEMPLATE_ID) {
             return Permission.Kind.STORE_READ;
         }
@@ -191,8 +191,8 @@ public class FrameMessages {
                 inbox.add(from, length, () -> store.onMessage(from, decoded));
                 return;
             }
-            final io.venation.codec.node.MessageHeaderDecoder header =
-                    new io.venation.codec.node.MessageHeaderDecoder().wrap(message, 0);
+            final io.venation.internal.codec.node.MessageHeaderDecoder header =
+                    new io.venation.internal.codec.node.MessageHeaderDecoder().wrap(message, 0);
             switch (header.templateId()) {
                 case FramesReadDecoder.TEMPLATE_ID -> {
                     final List<FrameAnswer> answers = frames(message, length);

@@ -1,12 +1,12 @@
 package io.venation.host.internal.store;
 
-import io.venation.codec.node.BooleanType;
-import io.venation.codec.node.ReadFramesEncoder;
 import io.venation.host.internal.connection.RequestCodec;
 import io.venation.host.internal.runtime.NodeThread;
+import io.venation.internal.codec.node.BooleanType;
+import io.venation.internal.codec.node.ReadFramesEncoder;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
-import io.venation.security.MessageOutput;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.security.internal.MessageOutput;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

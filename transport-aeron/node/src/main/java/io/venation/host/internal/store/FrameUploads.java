@@ -3,7 +3,7 @@ package io.venation.host.internal.store;
 import io.venation.cam.DeduplicationNetwork.Result;
 import io.venation.cam.DeduplicationNetwork.Result.Stored;
 import io.venation.cam.ShardMap;
-import io.venation.cam.StoreNode;
+import io.venation.cam.internal.StoreNode;
 import io.venation.host.internal.runtime.NodeThread;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;

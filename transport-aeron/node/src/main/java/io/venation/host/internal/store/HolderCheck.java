@@ -1,11 +1,11 @@
 package io.venation.host.internal.store;
 
 import io.venation.cam.ShardMap;
-import io.venation.cam.StoreLedger;
-import io.venation.cam.StoreMessage.State;
-import io.venation.graph.FrameReference;
+import io.venation.cam.internal.StoreLedger;
+import io.venation.cam.internal.StoreMessage.State;
 import io.venation.graph.NodeVisitor;
-import io.venation.graph.RootWalk;
+import io.venation.graph.internal.FrameReference;
+import io.venation.graph.internal.RootWalk;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
 import io.venation.host.NetworkCheck.Listener;

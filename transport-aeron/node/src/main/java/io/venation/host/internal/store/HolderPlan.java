@@ -1,9 +1,9 @@
 package io.venation.host.internal.store;
 
-import io.venation.cam.ShardLosses;
-import io.venation.cam.StoreCommand;
-import io.venation.cam.StoreLedger;
-import io.venation.cam.StoreNode;
+import io.venation.cam.internal.ShardLosses;
+import io.venation.cam.internal.StoreCommand;
+import io.venation.cam.internal.StoreLedger;
+import io.venation.cam.internal.StoreNode;
 import io.venation.host.DiskUsage;
 import io.venation.host.internal.connection.LocalNode;
 import io.venation.ledger.CertifiedMap;

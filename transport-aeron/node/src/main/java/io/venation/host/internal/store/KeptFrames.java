@@ -1,21 +1,21 @@
 package io.venation.host.internal.store;
 
-import io.venation.cam.FrameHost;
-import io.venation.cam.SlotDigests;
-import io.venation.frame.LatticeCoordinates;
+import io.venation.cam.internal.FrameHost;
+import io.venation.cam.internal.SlotDigests;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
+import io.venation.frame.internal.LatticeCoordinates;
+import io.venation.frame.internal.OffHeap;
 import io.venation.hashing.Kernels;
 import io.venation.host.internal.runtime.NodeFiles;
 import io.venation.host.internal.runtime.NodeThread;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.store.FrameStore;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.Scrub;
-import io.venation.store.StoreFiles;
 import io.venation.store.StoreListener;
 import io.venation.store.StoreOptions;
+import io.venation.store.internal.StoreFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,8 +1,8 @@
 package io.venation.host.internal.store;
 
-import io.venation.cam.SnapshotNames;
-import io.venation.cam.StoreCommand;
-import io.venation.cam.StoreLedger;
+import io.venation.cam.internal.SnapshotNames;
+import io.venation.cam.internal.StoreCommand;
+import io.venation.cam.internal.StoreLedger;
 import io.venation.host.internal.runtime.KeySigner;
 import io.venation.ledger.CertifiedMap;
 import io.venation.node.Statement;

@@ -1,13 +1,13 @@
 package io.venation.host.internal.store;
 
 import io.venation.cam.DeduplicationNetwork.Result.Stored;
-import io.venation.cam.StoreCommand;
-import io.venation.cam.StoreLedger;
+import io.venation.cam.internal.StoreCommand;
+import io.venation.cam.internal.StoreLedger;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
-import io.venation.graph.NodeKinds;
+import io.venation.frame.internal.OffHeap;
+import io.venation.graph.internal.NodeKinds;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;

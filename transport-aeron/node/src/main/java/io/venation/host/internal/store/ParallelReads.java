@@ -1,10 +1,10 @@
 package io.venation.host.internal.store;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
-import io.venation.graph.NodeKinds;
+import io.venation.frame.internal.OffHeap;
+import io.venation.graph.internal.NodeKinds;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.store.FrameStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,7 +1,7 @@
 package io.venation.host.internal.store;
 
 import io.venation.cam.DeduplicationNetwork.Result.Stored;
-import io.venation.cam.StoreCommand;
+import io.venation.cam.internal.StoreCommand;
 import io.venation.ledger.CertifiedMap;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
@@ -60,7 +60,7 @@ public interface StoreAccess extends AutoCloseable {
     /**
      * Submits a command, and waits for its result.
      *
-     * @return see {@link io.venation.cam.StoreLedger#result}.
+     * @return see {@link io.venation.cam.internal.StoreLedger#result}.
      * @throws IOException if the outcome is unknown. The message is one line for the user.
      */
     long submit(StoreCommand command) throws IOException;

@@ -1,13 +1,13 @@
 package io.venation.host.internal.store;
 
 import io.venation.cam.ShardMap;
-import io.venation.cam.StoreLedger;
-import io.venation.cam.StoreMessage.State;
+import io.venation.cam.internal.StoreLedger;
+import io.venation.cam.internal.StoreMessage.State;
 import io.venation.frame.LatticeFrame;
-import io.venation.graph.FrameReference;
 import io.venation.graph.NodeVisitor;
 import io.venation.graph.RootKind;
-import io.venation.graph.RootWalk;
+import io.venation.graph.internal.FrameReference;
+import io.venation.graph.internal.RootWalk;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
 import io.venation.host.NetworkCheck;
@@ -15,7 +15,7 @@ import io.venation.object.FrameFault;
 import io.venation.object.ObjectReader;
 import io.venation.object.ObjectWriter;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

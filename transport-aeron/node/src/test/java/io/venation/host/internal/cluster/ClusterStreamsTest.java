@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.host.internal.cluster.ClusterStreams.Stream;
 import io.venation.ledger.Epoch;
-import io.venation.ledger.LedgerDefinition;
+import io.venation.ledger.internal.LedgerDefinition;
 import io.venation.receipt.Digest;
-import io.venation.security.DatagramKeys;
 import io.venation.security.NodeId;
+import io.venation.security.internal.DatagramKeys;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;

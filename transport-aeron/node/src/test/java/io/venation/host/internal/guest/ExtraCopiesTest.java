@@ -2,15 +2,15 @@ package io.venation.host.internal.guest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.venation.codec.node.FrameListEncoder;
-import io.venation.codec.node.ListFramesDecoder;
-import io.venation.codec.node.MessageHeaderDecoder;
-import io.venation.codec.node.ReadFramesDecoder;
 import io.venation.frame.LatticeFrame;
 import io.venation.host.internal.connection.DigestCodec;
 import io.venation.host.internal.connection.RequestCodec;
 import io.venation.host.internal.runtime.NodeFiles;
 import io.venation.host.internal.store.FrameAnswer;
+import io.venation.internal.codec.node.FrameListEncoder;
+import io.venation.internal.codec.node.ListFramesDecoder;
+import io.venation.internal.codec.node.MessageHeaderDecoder;
+import io.venation.internal.codec.node.ReadFramesDecoder;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
 import java.nio.file.Files;

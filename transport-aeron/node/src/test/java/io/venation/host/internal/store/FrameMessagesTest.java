@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.codec.node.BooleanType;
-import io.venation.codec.node.DiskUsageEncoder;
-import io.venation.codec.node.FramesReadEncoder;
-import io.venation.codec.node.GetDiskUsageEncoder;
-import io.venation.codec.node.PutFramesEncoder;
 import io.venation.host.internal.connection.RequestCodec;
+import io.venation.internal.codec.node.BooleanType;
+import io.venation.internal.codec.node.DiskUsageEncoder;
+import io.venation.internal.codec.node.FramesReadEncoder;
+import io.venation.internal.codec.node.GetDiskUsageEncoder;
+import io.venation.internal.codec.node.PutFramesEncoder;
 import io.venation.security.Permission;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.venation.cam.DeduplicationNetwork.Result.Stored;
-import io.venation.cam.FrameHost;
-import io.venation.cam.StoreNode;
+import io.venation.cam.internal.FrameHost;
+import io.venation.cam.internal.StoreNode;
 import io.venation.frame.LatticeFrame;
 import io.venation.host.Polling;
 import io.venation.host.internal.runtime.NodeThread;
 import io.venation.receipt.Digest;
-import io.venation.sim.World;
+import io.venation.sim.internal.World;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.venation.aeron.FreePort;
 import io.venation.cam.Shard;
 import io.venation.cam.ShardMap;
-import io.venation.cam.StoreLedger;
+import io.venation.cam.internal.StoreLedger;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.guest.Guests;
+import io.venation.guest.internal.Guests;
 import io.venation.host.internal.runtime.NodeFiles;
 import io.venation.host.internal.runtime.NodeThread;
 import io.venation.receipt.Digest;

@@ -2,8 +2,8 @@ package io.venation.link.internal.aeron;
 
 import io.aeron.AeronCounters;
 import io.aeron.Publication;
-import io.venation.aeron.LineStatus;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.aeron.internal.path.LineStatus;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.link.internal.wire.Channel;
 import org.agrona.concurrent.status.CountersReader;
 

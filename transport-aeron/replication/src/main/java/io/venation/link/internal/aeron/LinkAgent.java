@@ -1,7 +1,7 @@
 package io.venation.link.internal.aeron;
 
 import io.aeron.Publication;
-import io.venation.aeron.LineStatus;
+import io.venation.aeron.internal.path.LineStatus;
 import io.venation.internal.Closing;
 import io.venation.journal.FrameJournal;
 import io.venation.link.Failover;
@@ -11,13 +11,13 @@ import io.venation.link.internal.arbiter.EtcdArbiter;
 import io.venation.link.internal.sink.Sink;
 import io.venation.link.internal.sink.SinkStream;
 import io.venation.link.internal.site.Arbitration;
-import io.venation.link.internal.site.Site;
+import io.venation.link.internal.site.SiteStreams;
 import io.venation.link.internal.source.Source;
 import io.venation.link.internal.source.SourceStream;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.security.internal.HostAddresses;
-import io.venation.session.Protocol;
 import io.venation.session.SessionContext;
+import io.venation.session.internal.Protocol;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,7 +41,7 @@ public final class LinkAgent implements Agent, AutoCloseable {
 
     // Each is null if the plan does not need it.
     private Arbiter arbiter;
-    private Site site;
+    private SiteStreams site;
     private Source source;
     private Sink sink;
     private SourceServer server;
@@ -92,9 +92,9 @@ public final class LinkAgent implements Agent, AutoCloseable {
     private void openSite(final Environment env) throws IOException {
         final Failover failover = plan.failover;
         arbiter = failover == null ? null : new EtcdArbiter(failover);
-        site = new Site(
+        site = new SiteStreams(
                 env,
-                new Site.Options(
+                new SiteStreams.Options(
                         plan.siteName(),
                         plan.directories,
                         plan.endpoint != null,
@@ -114,7 +114,7 @@ public final class LinkAgent implements Agent, AutoCloseable {
                 plan.peers.keySet().stream()
                         .filter(peer -> !isOwnAddress(peer))
                         .map(peer ->
-                                new Site.Peer(peer, SessionChannel.dialer(context, protocol(), plan.peers.get(peer))))
+                                new SiteStreams.Peer(peer, SessionChannel.dialer(context, protocol(), plan.peers.get(peer))))
                         .toList());
         source = site.source();
     }
@@ -172,7 +172,7 @@ public final class LinkAgent implements Agent, AutoCloseable {
                     ? host.isLoopbackAddress() || NetworkInterface.getByInetAddress(host) != null
                     : own.getAddress().equals(host);
             if (isOwn) {
-                plan.log.accept(Site.ownAddress(peer));
+                plan.log.accept(SiteStreams.ownAddress(peer));
             }
             return isOwn;
         } catch (final IOException _) { // each attempt to connect reports it
@@ -181,7 +181,7 @@ public final class LinkAgent implements Agent, AutoCloseable {
     }
 
     /** Returns the class that decides on the roles, or null for a half. */
-    public Site site() {
+    public SiteStreams site() {
         return site;
     }
 

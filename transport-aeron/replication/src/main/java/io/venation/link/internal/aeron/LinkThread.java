@@ -1,7 +1,7 @@
 package io.venation.link.internal.aeron;
 
 import io.venation.aeron.PlaneContext;
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.hashing.Kernels;
 import io.venation.internal.Loops;
 import io.venation.link.internal.source.Source;

@@ -1,16 +1,15 @@
 package io.venation.link.internal.aeron;
 
 import io.aeron.Publication;
-import io.venation.aeron.LineStatus;
+import io.venation.aeron.internal.path.LineStatus;
 import io.venation.link.internal.wire.Channel;
-import io.venation.message.internal.Delivery;
 import io.venation.session.ClientSession;
 import io.venation.session.PathStatus;
-import io.venation.session.Protocol;
 import io.venation.session.Session;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionException;
+import io.venation.session.internal.Protocol;
 import io.venation.session.internal.SessionFrames;
 import java.io.IOException;
 import java.util.function.Function;

@@ -2,9 +2,9 @@ package io.venation.link.internal.aeron;
 
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.PlaneContext;
-import io.venation.frame.PrintableText;
-import io.venation.journal.PeerStatus;
+import io.venation.frame.internal.PrintableText;
 import io.venation.journal.Retention;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.link.Failover;
 import io.venation.link.internal.site.StreamDirectories;
 import io.venation.link.internal.wire.LinkProtocol;

@@ -1,19 +1,19 @@
 package io.venation.link.internal.aeron;
 
 import io.aeron.Publication;
-import io.venation.aeron.LineStatus;
+import io.venation.aeron.internal.path.LineStatus;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalWatch;
+import io.venation.journal.internal.JournalWatch;
 import io.venation.link.internal.source.Source;
 import io.venation.link.internal.source.SourceStream;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.LinkSession;
 import io.venation.receipt.Suite;
 import io.venation.security.Permission;
-import io.venation.session.Protocol;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionServer;
+import io.venation.session.internal.Protocol;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

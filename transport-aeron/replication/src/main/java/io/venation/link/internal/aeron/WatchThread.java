@@ -2,7 +2,7 @@ package io.venation.link.internal.aeron;
 
 import io.venation.internal.Loops;
 import io.venation.internal.Timers;
-import io.venation.journal.JournalWatch;
+import io.venation.journal.internal.JournalWatch;
 import io.venation.link.internal.source.SourceStream;
 import io.venation.link.internal.write.LocalJournal;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.venation.link.internal.arbiter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.link.Failover;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,10 +1,10 @@
 package io.venation.link.internal.peer;
 
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalGap;
-import io.venation.journal.PeerStatus;
-import io.venation.journal.StreamContent;
 import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.JournalGap;
+import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.wire.FollowRequest;

@@ -1,6 +1,6 @@
 package io.venation.link.internal.peer;
 
-import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.link.internal.Trust;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.venation.link.internal.peer;
 
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalGap;
 import io.venation.journal.internal.Gauge;
-import io.venation.journal.internal.Role;
+import io.venation.journal.internal.JournalGap;
+import io.venation.journal.internal.SiteRole;
 import io.venation.link.internal.Trust;
 import io.venation.link.internal.wire.FollowReply;
 import io.venation.link.internal.wire.Provenance;
@@ -117,7 +117,7 @@ public final class OwnSite {
     boolean knowsOtherOriginal(final String name, final long key) {
         try {
             final SiteFile.Original known = current().original();
-            return control.state().role() instanceof Role.HandedOver
+            return control.state().role() instanceof SiteRole.HandedOver
                     || (known.epochId().equals(control.state().epoch().id())
                             && (known.name().equals(name) || known.key() == key) != known.isThatSite());
         } catch (final IOException e) {

@@ -1,12 +1,12 @@
 package io.venation.link.internal.peer;
 
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
-import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
-import io.venation.journal.internal.Role;
+import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.Trust;
 import io.venation.link.internal.wire.Provenance;
 import io.venation.link.internal.wire.Report;
@@ -140,7 +140,7 @@ public final class Peer {
     public Lineage.Relation meet(final Lineage lineage, final SiteFacts site) throws IOException {
         final SiteState state = control.state();
         final Lineage.Relation relation = state.lineage.relationOf(lineage);
-        final Role.Fence fence = new Role.Fence(lineage);
+        final SiteRole.Fence fence = new SiteRole.Fence(lineage);
         entry().met(lineage.last().id());
         if (relation == Lineage.Relation.SAME) {
             clear(Alert.CONFLICT);
@@ -163,7 +163,7 @@ public final class Peer {
     }
 
     /** Returns whether an epoch is known to be no ancestor of the fence, and not the fence itself. */
-    private static boolean isRival(final Epoch fence, final Epoch epoch) {
+    private static boolean isRival(final StreamEpoch fence, final StreamEpoch epoch) {
         return fence.number() - epoch.number() <= 1
                 && !fence.id().equals(epoch.id())
                 && !fence.parent().equals(epoch.id());

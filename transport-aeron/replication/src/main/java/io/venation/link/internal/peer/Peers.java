@@ -1,9 +1,9 @@
 package io.venation.link.internal.peer;
 
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.Trust;
 import io.venation.link.internal.wire.FollowRequest;

@@ -4,7 +4,7 @@ import io.venation.journal.internal.Fields;
 import io.venation.link.internal.Trust;
 import io.venation.link.internal.wire.SiteFacts;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

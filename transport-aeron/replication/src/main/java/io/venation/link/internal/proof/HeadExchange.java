@@ -1,8 +1,8 @@
 package io.venation.link.internal.proof;
 
-import io.venation.codec.link.SignedHeadDecoder;
-import io.venation.codec.link.SignedHeadEncoder;
-import io.venation.codec.session.MessageHeaderDecoder;
+import io.venation.internal.codec.link.SignedHeadDecoder;
+import io.venation.internal.codec.link.SignedHeadEncoder;
+import io.venation.internal.codec.session.MessageHeaderDecoder;
 import io.venation.journal.JournalControl;
 import io.venation.link.internal.wire.Lane;
 import io.venation.security.KeyDirectory;

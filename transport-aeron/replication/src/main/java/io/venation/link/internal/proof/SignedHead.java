@@ -1,12 +1,12 @@
 package io.venation.link.internal.proof;
 
-import io.venation.codec.link.SignedHeadDecoder;
-import io.venation.codec.link.SignedHeadEncoder;
-import io.venation.journal.SegmentHeader;
+import io.venation.internal.codec.link.SignedHeadDecoder;
+import io.venation.internal.codec.link.SignedHeadEncoder;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.merkle.TreeHead;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.security.NodeId;
 import io.venation.security.NodeKey;
 import java.nio.charset.StandardCharsets;

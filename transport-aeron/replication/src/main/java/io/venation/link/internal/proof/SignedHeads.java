@@ -1,10 +1,10 @@
 package io.venation.link.internal.proof;
 
 import io.venation.internal.SystemLock;
-import io.venation.journal.SegmentFiles;
 import io.venation.journal.internal.DiskMonitors;
+import io.venation.journal.internal.SegmentFiles;
 import io.venation.security.NodeId;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,19 +1,19 @@
 package io.venation.link.internal.read;
 
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalGap;
 import io.venation.journal.JournalReader;
-import io.venation.journal.SegmentHeader;
-import io.venation.journal.StreamContent;
 import io.venation.journal.internal.GapMarker;
+import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.ReadPosition;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SharedPosition;
+import io.venation.journal.internal.StreamContent;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptChain;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptChain;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
 import io.venation.seal.RejectReason;
 import io.venation.store.StoreException;

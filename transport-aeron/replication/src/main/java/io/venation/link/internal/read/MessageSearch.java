@@ -1,6 +1,6 @@
 package io.venation.link.internal.read;
 
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;

@@ -3,8 +3,8 @@ package io.venation.link.internal.scrub;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
-import io.venation.journal.JournalRepair;
 import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.JournalRepair;
 import io.venation.link.internal.Environment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -110,7 +110,7 @@ final class JournalScrub {
         long next = segment + control.header().segmentFrames();
         try (JournalReader reader = new JournalReader(directory, control, kernels)) {
             final long end = reader.segmentEnd(from);
-            final long sliceEnd = Math.min(end, from + Scrub.SLICE_FRAMES);
+            final long sliceEnd = Math.min(end, from + BackgroundScrub.SLICE_FRAMES);
             final long found = repair.nextDamaged(from, sliceEnd);
             if (found != JournalControl.NOT_DAMAGED) {
                 onDamage(control, found);

@@ -2,8 +2,8 @@ package io.venation.link.internal.scrub;
 
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalGap;
-import io.venation.journal.JournalRepair;
+import io.venation.journal.internal.JournalGap;
+import io.venation.journal.internal.JournalRepair;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,17 +1,17 @@
 package io.venation.link.internal.sink;
 
-import io.venation.codec.link.BooleanType;
-import io.venation.codec.link.ChainReplyDecoder;
-import io.venation.codec.link.ChainRequestEncoder;
 import io.venation.hashing.FrameKernels;
+import io.venation.internal.codec.link.BooleanType;
+import io.venation.internal.codec.link.ChainReplyDecoder;
+import io.venation.internal.codec.link.ChainRequestEncoder;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalFork;
 import io.venation.journal.JournalReader;
-import io.venation.journal.JournalRepair;
-import io.venation.journal.internal.Epoch;
+import io.venation.journal.internal.JournalFork;
+import io.venation.journal.internal.JournalRepair;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.wire.FollowReply;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.Provenance;
@@ -93,7 +93,7 @@ final class Failback {
         requireAdmitted();
         // Epochs that a journal of release 0.1.1 has brought are incomplete, so they can only seem to conflict.
         final boolean isCertain = state.role().fence() != null
-                || state.lineage.beyond(lineage).stream().anyMatch(epoch -> epoch.cause() != Epoch.Cause.OLD_TAKE_OVER);
+                || state.lineage.beyond(lineage).stream().anyMatch(epoch -> epoch.cause() != StreamEpoch.Cause.OLD_TAKE_OVER);
         if (relation == Lineage.Relation.CONFLICT && isCertain) {
             if (!stream.mayRewind()) {
                 throw refusal(
@@ -135,7 +135,7 @@ final class Failback {
         low = Math.max(journal.control().first(), reply.first()) - 1;
         high = Math.min(journal.next(), reply.durable()) + 1;
 
-        likelyFork = journal.control().state().lineage.fork(lineage, Epoch::sequence);
+        likelyFork = journal.control().state().lineage.fork(lineage, StreamEpoch::sequence);
         // With an arbiter, a site also rewinds to a fork that the source has deleted, because it then restarts by
         // itself.
         final boolean needsSource = journal.control().state().members == null;
@@ -217,7 +217,7 @@ final class Failback {
                     : new SessionException("the journal of the source has changed during the comparison");
         }
         final Lineage.Relation relation = relation();
-        final long epochFork = stream.journal().control().state().lineage.fork(lineage, Epoch::sequence);
+        final long epochFork = stream.journal().control().state().lineage.fork(lineage, StreamEpoch::sequence);
         if (relation != Lineage.Relation.OLDER && fork == reply.durable() && fork < epochFork) {
             return new SessionException(lane.origin() + " lacks " + framesFrom(fork)
                     + ", which this site has. If it has lost them for good, fail over to this site" + foreignRemedy());
@@ -284,7 +284,7 @@ final class Failback {
     /** Throws if the source skips frames, so that it has not compared those of an epoch that has ended earlier. */
     void requireNoFork() throws IOException {
         final JournalControl control = stream.journal().control();
-        final long fork = control.state().lineage.fork(lineage, Epoch::sequence);
+        final long fork = control.state().lineage.fork(lineage, StreamEpoch::sequence);
         if (fork < stream.journal().next()
                 && control.first() < stream.journal().next()
                 && relation() != Lineage.Relation.OLDER) {

@@ -1,7 +1,7 @@
 package io.venation.link.internal.sink;
 
-import io.venation.codec.session.FailureCode;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
+import io.venation.internal.codec.session.FailureCode;
 import io.venation.journal.FrameJournal;
 import io.venation.link.internal.Environment;
 import io.venation.seal.FrameVerifier;

@@ -1,14 +1,14 @@
 package io.venation.link.internal.sink;
 
-import io.venation.codec.link.BatchDecoder;
-import io.venation.codec.session.FailureCode;
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
+import io.venation.internal.codec.link.BatchDecoder;
+import io.venation.internal.codec.session.FailureCode;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalReader;
 import io.venation.link.internal.wire.LinkProtocol;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
 import io.venation.session.SessionException;
 import java.io.IOException;

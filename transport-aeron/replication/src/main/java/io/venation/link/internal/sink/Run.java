@@ -1,7 +1,7 @@
 package io.venation.link.internal.sink;
 
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.internal.DirectMemory;
 import io.venation.journal.FrameJournal;

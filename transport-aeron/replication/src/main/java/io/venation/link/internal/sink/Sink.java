@@ -3,7 +3,7 @@ package io.venation.link.internal.sink;
 import io.venation.internal.Closing;
 import io.venation.journal.FrameJournal;
 import io.venation.link.internal.Environment;
-import io.venation.link.internal.scrub.Scrub;
+import io.venation.link.internal.scrub.BackgroundScrub;
 import io.venation.link.internal.wire.Channel;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.ReportExchange;
@@ -33,7 +33,7 @@ public final class Sink implements AutoCloseable {
     /** Null if the streams are fixed. */
     private final ReportExchange.Reporter site;
 
-    private final Scrub scrub;
+    private final BackgroundScrub scrub;
     /** The streams that the sink has not given up. */
     private final List<SinkStream> streams = new ArrayList<>();
 
@@ -77,7 +77,7 @@ public final class Sink implements AutoCloseable {
         this.site = site;
         this.log = log;
         disks = new Disks(env);
-        scrub = new Scrub(env);
+        scrub = new BackgroundScrub(env);
         retry = new Retry(log);
     }
 

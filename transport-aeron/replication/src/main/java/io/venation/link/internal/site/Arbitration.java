@@ -1,6 +1,6 @@
 package io.venation.link.internal.site;
 
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.Members;
 import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.ArbiterRecord;
@@ -45,7 +45,7 @@ public final class Arbitration implements Ownership {
 
     final Settings settings;
 
-    private final Site site;
+    private final SiteStreams site;
     private final RecordClient client;
     private final Catalog catalog;
     private final Gathering gathering = new Gathering();
@@ -61,7 +61,7 @@ public final class Arbitration implements Ownership {
     private String problem = "";
     private String fault = "";
 
-    Arbitration(final Site site, final Settings settings) {
+    Arbitration(final SiteStreams site, final Settings settings) {
         this.site = site;
         this.settings = settings;
         catalog = new Catalog(site);

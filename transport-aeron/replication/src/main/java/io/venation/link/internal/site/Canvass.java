@@ -1,13 +1,13 @@
 package io.venation.link.internal.site;
 
-import io.venation.frame.PrintableText;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.PrintableText;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
-import io.venation.journal.StreamContent;
-import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.StreamContent;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.sink.DiskFault;
@@ -82,7 +82,7 @@ final class Canvass {
         final boolean isClone = journal.isOriginal()
                 && own.relationOf(journal.lineage()) == Lineage.Relation.SAME
                 && !peer.mayBeOriginal();
-        return isClone ? 0 : Math.min(journal.durable(), own.fork(journal.lineage(), Epoch::sequence));
+        return isClone ? 0 : Math.min(journal.durable(), own.fork(journal.lineage(), StreamEpoch::sequence));
     }
 
     boolean isFetching() {
@@ -200,7 +200,7 @@ final class Canvass {
         } else if (stream.site.exchanges.isEmpty()) {
             warnings.add("no other site was asked, because this one has no peer");
         }
-        for (final Site.Link link : stream.site.links) {
+        for (final SiteStreams.Link link : stream.site.links) {
             if (!silent.contains(link.peer())
                     && (link.sink().reports() == null
                             || !stream.hasAnswered(link.sink().reports()))) {

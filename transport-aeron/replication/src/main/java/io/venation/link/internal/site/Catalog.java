@@ -1,6 +1,6 @@
 package io.venation.link.internal.site;
 
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.Worker;
@@ -18,7 +18,7 @@ import org.agrona.CloseHelper;
 final class Catalog implements AutoCloseable {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
 
-    private final Site site;
+    private final SiteStreams site;
 
     /** By each recorded stream that this site lacks: when it has last tried to add it. */
     private final Map<String, Long> addedNs = new HashMap<>();
@@ -28,7 +28,7 @@ final class Catalog implements AutoCloseable {
 
     private final Queue<String> problems = new ConcurrentLinkedQueue<>();
 
-    Catalog(final Site site) {
+    Catalog(final SiteStreams site) {
         this.site = site;
     }
 

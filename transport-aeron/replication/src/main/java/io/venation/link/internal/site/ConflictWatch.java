@@ -1,8 +1,8 @@
 package io.venation.link.internal.site;
 
 import io.venation.journal.internal.Conflict;
-import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.source.SourceStream;
 import java.io.IOException;
@@ -21,9 +21,9 @@ final class ConflictWatch {
                 seen != null && seen.epoch().id().equals(state.epoch().id());
         try {
             if (seen != null && !continues && seen.header.streamId().equals(state.header.streamId())) {
-                final boolean wasRead = visibleEnd > seen.lineage.fork(state.lineage, Epoch::sequence);
-                final long fork = wasRead ? seen.lineage.fork(state.lineage, Epoch::firstNumber) : Long.MAX_VALUE / 2;
-                for (final Epoch left : seen.lineage.beyond(state.lineage)) {
+                final boolean wasRead = visibleEnd > seen.lineage.fork(state.lineage, StreamEpoch::sequence);
+                final long fork = wasRead ? seen.lineage.fork(state.lineage, StreamEpoch::firstNumber) : Long.MAX_VALUE / 2;
+                for (final StreamEpoch left : seen.lineage.beyond(state.lineage)) {
                     if (left.number() >= state.lineage.epochs().getFirst().number()) { // a lineage forgets older ones
                         new Conflict(left.number(), fork, nowMs)
                                 .store(stream.directory, stream.control, left.id(), UUID::randomUUID);

@@ -2,12 +2,12 @@ package io.venation.link.internal.site;
 
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalDirectory;
+import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.state.StateFiles;
 import io.venation.link.internal.JournalSearch;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -3,9 +3,9 @@ package io.venation.link.internal.site;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
-import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.SiteState;
 import io.venation.link.internal.sink.DiskFault;
 import io.venation.link.internal.sink.SinkStream;
@@ -27,10 +27,10 @@ final class Following {
     private record Refusal(Lineage lineage, long untilNs, long next, long keptFrom) {}
 
     private final SiteStream stream;
-    private final Map<Site.Link, Refusal> refusals = new HashMap<>();
+    private final Map<SiteStreams.Link, Refusal> refusals = new HashMap<>();
 
     /** Both are null unless the journal copies a peer. */
-    private Site.Link followed;
+    private SiteStreams.Link followed;
 
     private SinkStream copy;
 
@@ -46,7 +46,7 @@ final class Following {
         this.stream = stream;
     }
 
-    Site.Link link() {
+    SiteStreams.Link link() {
         return followed;
     }
 
@@ -90,8 +90,8 @@ final class Following {
         refusals.entrySet().removeIf(refusal -> isOutdated(refusal.getKey(), refusal.getValue()));
         final boolean heals = state != null && state.isWritable() && updateHealing();
         final SourceChoice choice = new SourceChoice(stream, state, heals ? healedEnd : -1);
-        final Site.Link afterGap = restarts() ? afterGap(choice) : null;
-        final Site.Link best = afterGap != null
+        final SiteStreams.Link afterGap = restarts() ? afterGap(choice) : null;
+        final SiteStreams.Link best = afterGap != null
                 ? afterGap
                 : choice.best(
                         followed,
@@ -111,8 +111,8 @@ final class Following {
         }
     }
 
-    private void start(final Site.Link link, final boolean heals) throws IOException {
-        final Site.Options options = stream.site.options;
+    private void start(final SiteStreams.Link link, final boolean heals) throws IOException {
+        final SiteStreams.Options options = stream.site.options;
         copy = link.sink()
                 .add(
                         new SinkStream.Options(
@@ -135,16 +135,16 @@ final class Following {
     }
 
     /** Returns the peer that leaves the shortest gap, if no peer has the next frame. Otherwise returns null. */
-    private Site.Link afterGap(final SourceChoice choice) {
-        final List<Site.Link> links = stream.site.links;
-        final Site.Link best = links.stream()
+    private SiteStreams.Link afterGap(final SourceChoice choice) {
+        final List<SiteStreams.Link> links = stream.site.links;
+        final SiteStreams.Link best = links.stream()
                 .filter(link -> lacksNext(link) && choice.isCandidate(link))
                 .min(Comparator.comparingLong(link -> refusals.get(link).keptFrom()))
                 .orElse(null);
         if (best == null) {
             return null;
         }
-        for (final Site.Link link : links) {
+        for (final SiteStreams.Link link : links) {
             if (!lacksNext(link)
                     && choice.mayHaveFramesBefore(link, refusals.get(best).keptFrom())) {
                 final String reason =
@@ -162,11 +162,11 @@ final class Following {
         return best;
     }
 
-    private boolean lacksNext(final Site.Link link) {
+    private boolean lacksNext(final SiteStreams.Link link) {
         return refusals.containsKey(link) && refusals.get(link).keptFrom() >= 0;
     }
 
-    private boolean isOutdated(final Site.Link link, final Refusal refusal) {
+    private boolean isOutdated(final SiteStreams.Link link, final Refusal refusal) {
         final boolean isPassed = refusal.keptFrom() >= 0 && (end() < refusal.next() || end() >= refusal.keptFrom());
         if (isPassed && stream.served != null) {
             stream.served.peers.list().forEach(peer -> {
@@ -177,7 +177,7 @@ final class Following {
         return isPassed || !Objects.equals(refusal.lineage(), lineageOf(link));
     }
 
-    private Lineage lineageOf(final Site.Link link) {
+    private Lineage lineageOf(final SiteStreams.Link link) {
         final Report answer = stream.reportOf(link);
         return answer == null || answer.journal() == null
                 ? null

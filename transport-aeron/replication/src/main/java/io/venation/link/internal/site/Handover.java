@@ -1,14 +1,14 @@
 package io.venation.link.internal.site;
 
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Consumers;
-import io.venation.journal.internal.Epoch;
-import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SharedPosition;
+import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.wire.PositionChecks;
 import java.io.IOException;
 import java.util.HashMap;
@@ -73,7 +73,7 @@ final class Handover {
         if (state.role().successor() == null) {
             isStopping = false;
             if (asker != null && accepts(asker)) {
-                control.update(own -> own.apply(new Role.StopWriter(asker.name())));
+                control.update(own -> own.apply(new SiteRole.StopWriter(asker.name())));
                 stream.log("stopping the writer, because " + asker.name() + " is being promoted");
                 decide(heard, nowNs);
             }
@@ -156,9 +156,9 @@ final class Handover {
                 resume();
                 return;
             }
-            final Epoch grant = journal.nextEpoch(asker.report().request(), Epoch.Cause.SWITCHOVER);
+            final StreamEpoch grant = journal.nextEpoch(asker.report().request(), StreamEpoch.Cause.SWITCHOVER);
             journal.control().update(state -> {
-                state.apply(new Role.Grant(asker.name(), grant));
+                state.apply(new SiteRole.Grant(asker.name(), grant));
                 if (grant.equals(state.role().grant())) {
                     state.end = grant.start();
                 }
@@ -169,7 +169,7 @@ final class Handover {
     }
 
     private void resume() throws IOException {
-        stream.served.control.update(state -> state.apply(new Role.Resume()));
+        stream.served.control.update(state -> state.apply(new SiteRole.Resume()));
         isStopping = false;
         stream.log("the switchover has not happened, so a writer can start here again");
     }

@@ -1,6 +1,6 @@
 package io.venation.link.internal.site;
 
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;

@@ -1,8 +1,8 @@
 package io.venation.link.internal.site;
 
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.wire.PositionChecks;
 import java.util.ArrayList;

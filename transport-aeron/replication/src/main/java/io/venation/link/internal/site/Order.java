@@ -1,6 +1,6 @@
 package io.venation.link.internal.site;
 
-import io.venation.store.StoreLock;
+import io.venation.store.internal.StoreLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,17 +1,17 @@
 package io.venation.link.internal.site;
 
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
-import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
-import io.venation.journal.internal.Epoch;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
 import io.venation.store.StoreException;
-import io.venation.store.StoreLock;
+import io.venation.store.internal.StoreLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a site the original. If a {@link Site} runs on the journal, this class stores a request in the state, and the site carries it
+ * Makes a site the original. If a {@link SiteStreams} runs on the journal, this class stores a request in the state, and the site carries it
  * out while this object is open. Otherwise only a forced take-over is possible. One thread, which polls.
  */
 public final class Promotion implements AutoCloseable {
@@ -38,7 +38,7 @@ public final class Promotion implements AutoCloseable {
      * @param missing   what a forced take-over is known to give up, or an empty text.
      * @param warnings  one line for each site that was not asked, or that cannot follow.
      */
-    public record Result(Epoch epoch, boolean isChanged, String missing, List<String> warnings) {}
+    public record Result(StreamEpoch epoch, boolean isChanged, String missing, List<String> warnings) {}
 
     private static final Logger LOGGER = LoggerFactory.getLogger("io.venation.log.Site");
 
@@ -133,7 +133,7 @@ public final class Promotion implements AutoCloseable {
      */
     static void lead(
             final FrameJournal journal,
-            final Epoch epoch,
+            final StreamEpoch epoch,
             final String missing,
             final List<String> warnings,
             final UUID overruled)
@@ -165,14 +165,14 @@ public final class Promotion implements AutoCloseable {
         final SiteState state = control.state();
         final boolean isChanged = !state.epoch().id().equals(startEpoch);
         if (state.isWritable() && (isChanged || !renews)) {
-            final Epoch epoch = (state.isSettled ? state : control.update(_ -> {})).epoch();
+            final StreamEpoch epoch = (state.isSettled ? state : control.update(_ -> {})).epoch();
             final boolean hasOutcome =
                     state.request != null && state.request.id().equals(epoch.id());
             if (!isChanged || !hasOutcome) {
                 return new Result(
                         epoch,
                         isChanged,
-                        isChanged && epoch.cause() == Epoch.Cause.TAKE_OVER ? missing : "",
+                        isChanged && epoch.cause() == StreamEpoch.Cause.TAKE_OVER ? missing : "",
                         List.of());
             }
             final List<String> outcome = state.request.answer().lines().toList();
@@ -244,7 +244,7 @@ public final class Promotion implements AutoCloseable {
      */
     public Result pollFollower(final Result result, final long elapsedMs) {
         if (source == null
-                || result.epoch().cause() != Epoch.Cause.SWITCHOVER
+                || result.epoch().cause() != StreamEpoch.Cause.SWITCHOVER
                 || !result.warnings().isEmpty()
                 || (source.isIn(result.epoch().id())
                         && source.confirmed() >= result.epoch().sequence())) {
@@ -318,7 +318,7 @@ public final class Promotion implements AutoCloseable {
         try (FrameJournal journal = FrameJournal.open(directory, kernels, clock, true)) {
             lead(
                     journal,
-                    journal.nextEpoch(UUID.randomUUID(), Epoch.Cause.TAKE_OVER),
+                    journal.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.TAKE_OVER),
                     missing(directory, control, kernels),
                     List.of(
                             "no other site was asked, because no `venation link run` serves this directory. Data that only its peers have is given up"),

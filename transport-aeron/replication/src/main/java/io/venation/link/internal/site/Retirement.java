@@ -1,10 +1,10 @@
 package io.venation.link.internal.site;
 
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
-import io.venation.journal.internal.Epoch;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
 import io.venation.store.StoreException;
 import java.io.IOException;
@@ -34,7 +34,7 @@ public final class Retirement {
             if (entries.isEmpty() && !control.state().hold.sites().contains(site)) {
                 return false;
             }
-            final Epoch epoch = control.state().epoch();
+            final StreamEpoch epoch = control.state().epoch();
             final long watermark = Watermark.of(control);
             control.update(state -> {
                 state.hold = without(state.hold, site);

@@ -3,10 +3,10 @@ package io.venation.link.internal.site;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
-import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.wire.PositionChecks;
@@ -187,7 +187,7 @@ final class Seat {
 
     private long originalSilentNs(final long nowNs) {
         long silentNs = Long.MAX_VALUE;
-        for (final Site.Link link : stream.site.links) {
+        for (final SiteStreams.Link link : stream.site.links) {
             final Report report = stream.reportOf(link);
             if (row != null && report != null && report.journal() != null && serves(report)) {
                 silentNs = Math.min(
@@ -333,7 +333,7 @@ final class Seat {
         }
         try (FrameJournal journal = stream.openJournal()) {
             final Members alone = members().unrecorded().withSet(1, List.of());
-            journal.lead(journal.nextEpoch(row.epochId(), Epoch.Cause.TAKE_OVER), state -> state.members = alone);
+            journal.lead(journal.nextEpoch(row.epochId(), StreamEpoch.Cause.TAKE_OVER), state -> state.members = alone);
         }
         stream.log("took the stream over, because the original was silent and this site was in sync");
         stream.wake();
@@ -417,7 +417,7 @@ final class Seat {
         return lineage.contains(row.epochId())
                 && lineage.epochs().reversed().stream()
                         .takeWhile(epoch -> !epoch.id().equals(row.epochId()))
-                        .allMatch(epoch -> epoch.cause() == Epoch.Cause.SWITCHOVER);
+                        .allMatch(epoch -> epoch.cause() == StreamEpoch.Cause.SWITCHOVER);
     }
 
     private Row successor(final SiteState state) {

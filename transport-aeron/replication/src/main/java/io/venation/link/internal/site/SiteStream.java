@@ -1,17 +1,17 @@
 package io.venation.link.internal.site;
 
-import io.venation.file.FileCommitter;
-import io.venation.frame.PrintableText;
+import io.venation.file.internal.target.FileCommitter;
+import io.venation.frame.internal.PrintableText;
 import io.venation.internal.PrivateFiles;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalDirectory;
-import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
-import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.Members;
-import io.venation.journal.internal.Role;
+import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.link.internal.FileErrors;
@@ -23,8 +23,8 @@ import io.venation.link.internal.wire.ReportExchange;
 import io.venation.link.internal.wire.SiteFacts;
 import io.venation.link.internal.write.Originals;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
-import io.venation.store.StoreLock;
+import io.venation.store.internal.StoreFiles;
+import io.venation.store.internal.StoreLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 
-/** One stream of a {@link Site}: opens or creates its journal, follows the best peer while it is a copy, and makes its report. */
+/** One stream of a {@link SiteStreams}: opens or creates its journal, follows the best peer while it is a copy, and makes its report. */
 final class SiteStream implements AutoCloseable {
     private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long IDENTITY_NS = TimeUnit.SECONDS.toNanos(10);
@@ -54,7 +54,7 @@ final class SiteStream implements AutoCloseable {
         void run() throws IOException;
     }
 
-    final Site site;
+    final SiteStreams site;
     final String name;
     final Path directory;
 
@@ -98,7 +98,7 @@ final class SiteStream implements AutoCloseable {
     /** When this site last had a way to an original. */
     private long originalNs;
 
-    SiteStream(final Site site, final String name, final Path directory) {
+    SiteStream(final SiteStreams site, final String name, final Path directory) {
         this.site = site;
         this.name = name;
         this.directory = directory;
@@ -315,7 +315,7 @@ final class SiteStream implements AutoCloseable {
     }
 
     private boolean mayCreate() {
-        for (final Site.Link link : site.links) {
+        for (final SiteStreams.Link link : site.links) {
             final Report answer = reportOf(link);
             final boolean isNew = site.ownership != null && site.ownership.isNew(name);
             if (answer == null ? !isNew : answer.kind() != Report.Kind.NOTHING && !yieldsCreation(answer)) {
@@ -349,7 +349,7 @@ final class SiteStream implements AutoCloseable {
                 && report.inquiry().answered().contains(question);
     }
 
-    Report reportOf(final Site.Link link) {
+    Report reportOf(final SiteStreams.Link link) {
         final ReportExchange exchange = link.sink().reports();
         return exchange == null ? null : reportOf(exchange);
     }
@@ -457,7 +457,7 @@ final class SiteStream implements AutoCloseable {
             peer.onReport(other.journal());
             compareArbiters(peer, other);
             final PeerStatus entry = peer.entry();
-            if (served.control.state().role() instanceof Role.Copy
+            if (served.control.state().role() instanceof SiteRole.Copy
                     && !entry.isSource()
                     && !entry.isStreaming()
                     && entry.durable() != 0
@@ -483,7 +483,7 @@ final class SiteStream implements AutoCloseable {
 
     /** Two copies follow each other only if neither reaches an original. */
     private void watchForOriginal(final SiteState state, final List<Heard> heard, final long nowNs) {
-        final Site.Link followed = following.link();
+        final SiteStreams.Link followed = following.link();
         final Report answer = followed == null ? null : reportOf(followed);
         final String source =
                 answer == null || answer.journal() == null || !answer.journal().isCopy()
@@ -551,7 +551,7 @@ final class SiteStream implements AutoCloseable {
         }
     }
 
-    /** See {@link Site#catchUp}. */
+    /** See {@link SiteStreams#catchUp}. */
     BooleanSupplier catchUp() {
         final long written = served == null ? 0 : served.control.written();
         final long startMs = site.env.epochClock().time() + TimeUnit.NANOSECONDS.toMillis(LinkProtocol.BEAT_NS);

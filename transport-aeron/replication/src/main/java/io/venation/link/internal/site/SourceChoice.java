@@ -1,9 +1,9 @@
 package io.venation.link.internal.site;
 
-import io.venation.frame.PrintableText;
-import io.venation.journal.internal.Epoch;
+import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.wire.Report;
 import io.venation.link.internal.wire.SiteFacts;
@@ -33,9 +33,9 @@ final class SourceChoice {
      * Returns the best peer, or null. The present one stays unless another has a later epoch, is the original,
      * has won a conflict, or is a copy that alone has new frames.
      */
-    Site.Link best(final Site.Link present, final Predicate<Site.Link> isRefused) {
+    SiteStreams.Link best(final SiteStreams.Link present, final Predicate<SiteStreams.Link> isRefused) {
         final long own = state == null ? 0 : stream.served.control.durable();
-        final Comparator<Site.Link> rank = Comparator.<Site.Link, Boolean>comparing(link -> state != null
+        final Comparator<SiteStreams.Link> rank = Comparator.<SiteStreams.Link, Boolean>comparing(link -> state != null
                         || mayPromote(link)
                         || journalOf(link).lineage().last().number() == 0)
                 .thenComparing(link -> isRecorded(journalOf(link).lineage()))
@@ -59,7 +59,7 @@ final class SourceChoice {
      * A rival is a candidate beside this copy's own original only if that one yields. The rival's epoch can have a lower number. When the
      * own original has yielded, its copies must not stay with each other.
      */
-    private boolean beatsOwnOriginal(final Site.Link link) {
+    private boolean beatsOwnOriginal(final SiteStreams.Link link) {
         if (state == null
                 || !state.role().isCopy()
                 || state.role().fence() != null
@@ -79,21 +79,21 @@ final class SourceChoice {
         return stream.seat() != null && stream.seat().yieldsTo(lineage);
     }
 
-    private Report.Journal journalOf(final Site.Link link) {
+    private Report.Journal journalOf(final SiteStreams.Link link) {
         final Report report = stream.reportOf(link);
         return report == null ? null : report.journal();
     }
 
-    private boolean mayPromote(final Site.Link link) {
+    private boolean mayPromote(final SiteStreams.Link link) {
         return stream.site.env.trust().mayPromote(link.peer(), stream.name);
     }
 
-    private Peer peerOf(final Site.Link link) {
+    private Peer peerOf(final SiteStreams.Link link) {
         return stream.served.peers.named(link.peer());
     }
 
     /** Returns false if a peer has answered, and has none of the frames between the end of this journal and a sequence. */
-    boolean mayHaveFramesBefore(final Site.Link link, final long sequence) {
+    boolean mayHaveFramesBefore(final SiteStreams.Link link, final long sequence) {
         final Report report = stream.reportOf(link);
         final Report.Journal peer = journalOf(link);
         if (peer == null) { // the answer to a site without the permission to read has no name
@@ -104,12 +104,12 @@ final class SourceChoice {
         if (!stream.hasAnswered(link.sink().reports())) {
             return true;
         }
-        final Epoch fence = state.role().fence();
+        final StreamEpoch fence = state.role().fence();
         final Lineage.Relation relation = state.lineage.relationOf(peer.lineage());
         // The frames of a later epoch that has ended can belong to the present one.
         final long fork = peer.isFenced() && relation == Lineage.Relation.NEWER
                 ? Long.MAX_VALUE
-                : state.lineage.fork(peer.lineage(), Epoch::sequence);
+                : state.lineage.fork(peer.lineage(), StreamEpoch::sequence);
         final long end = Math.min(
                 Math.min(peer.durable(), fork),
                 fence == null || peer.lineage().contains(fence.id()) ? Long.MAX_VALUE : fence.sequence());
@@ -125,7 +125,7 @@ final class SourceChoice {
                 && (isCandidate(link) ? peer.durable() : end) > stream.served.control.durable();
     }
 
-    boolean isCandidate(final Site.Link link) {
+    boolean isCandidate(final SiteStreams.Link link) {
         final Report.Journal peer = journalOf(link);
         if (peer == null || peer.isFenced()) {
             return false;
@@ -152,13 +152,13 @@ final class SourceChoice {
     }
 
     /** The successor of this site would end a lane at once, because it enters its epoch. */
-    private boolean isAboutToLead(final Site.Link link) {
-        final Epoch grant = state.role().grant();
+    private boolean isAboutToLead(final SiteStreams.Link link) {
+        final StreamEpoch grant = state.role().grant();
         return grant != null && grant.id().equals(stream.reportOf(link).request());
     }
 
     /** An empty site cannot compare epochs. So it first hears the peers that may promote, if another one has taken the stream over. */
-    private boolean mayBeDrill(final Site.Link link, final Report.Journal peer) {
+    private boolean mayBeDrill(final SiteStreams.Link link, final Report.Journal peer) {
         final boolean waits = peer.isOriginal()
                 && peer.lineage().last().number() > 0
                 && !mayPromote(link)
@@ -172,7 +172,7 @@ final class SourceChoice {
     }
 
     /** Returns whether the journal may enter the epoch of a peer. */
-    boolean admits(final Site.Link link, final Lineage lineage, final SiteFacts site, final boolean isOriginal) {
+    boolean admits(final SiteStreams.Link link, final Lineage lineage, final SiteFacts site, final boolean isOriginal) {
         if (state.hasAbandoned(lineage.last().id())
                 || (stream.seat() != null && stream.seat().wouldLeave(lineage))) {
             return false;
@@ -194,7 +194,7 @@ final class SourceChoice {
     }
 
     /** In a conflict, {@code --rewind} names the loser. An original yields only if its rival does not, and a copy only if its original does. */
-    private boolean yieldsTo(final Site.Link link) {
+    private boolean yieldsTo(final SiteStreams.Link link) {
         if (!stream.allows(Order.REWIND)
                 || (stream.seat() != null && stream.seat().mustYield())) {
             return false;

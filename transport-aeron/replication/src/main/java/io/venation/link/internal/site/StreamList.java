@@ -2,14 +2,14 @@ package io.venation.link.internal.site;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.FrameJournal;
-import io.venation.journal.StreamContent;
+import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.read.FrameCursor;
-import io.venation.seal.FrameSealer;
+import io.venation.seal.internal.FrameSealer;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.lang.foreign.Arena;

@@ -1,11 +1,11 @@
 package io.venation.link.internal.site;
 
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
-import io.venation.journal.internal.Epoch;
-import io.venation.journal.internal.Role;
+import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.sink.DiskFault;
 import io.venation.store.StoreException;
@@ -83,7 +83,7 @@ final class Succession {
         final Heard granter =
                 heard.stream().filter(peer -> grants(peer, state)).findAny().orElse(null);
         // The original has ended with the grant, so this step does not depend on the command.
-        if (granter != null && state.role() instanceof Role.Copy && enter(granter, heard)) {
+        if (granter != null && state.role() instanceof SiteRole.Copy && enter(granter, heard)) {
             return;
         }
         if (request == null || !request.answer().isEmpty() || !SiteLocks.isHeld(stream.directory, SiteLocks.PROMOTE)) {
@@ -108,7 +108,7 @@ final class Succession {
     }
 
     private static boolean grants(final Heard peer, final SiteState state) {
-        final Epoch grant = peer.journal().grant();
+        final StreamEpoch grant = peer.journal().grant();
         return grant != null
                 && state.request != null
                 && grant.id().equals(state.request.id())
@@ -118,7 +118,7 @@ final class Succession {
 
     /** Returns false while frames before the granted epoch are missing. */
     private boolean enter(final Heard granter, final List<Heard> heard) throws IOException {
-        final Epoch grant = granter.journal().grant();
+        final StreamEpoch grant = granter.journal().grant();
         if (!new JournalControl.Position(grant.sequence(), grant.chainHead())
                 .equals(stream.served.control.durablePosition())) {
             return false;
@@ -297,7 +297,7 @@ final class Succession {
             final Row row = stream.seat() == null ? null : stream.seat().row();
             Promotion.lead(
                     journal,
-                    journal.nextEpoch(UUID.randomUUID(), Epoch.Cause.TAKE_OVER),
+                    journal.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.TAKE_OVER),
                     missing,
                     canvass.warnings(),
                     row == null ? null : row.epochId());

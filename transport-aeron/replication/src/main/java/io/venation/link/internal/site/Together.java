@@ -2,8 +2,8 @@ package io.venation.link.internal.site;
 
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.wire.Report;
@@ -29,7 +29,7 @@ final class Together implements Ownership {
 
     private static final long TURN_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final Site site;
+    private final SiteStreams site;
     private final Catalog catalog;
     private final Gathering gathering = new Gathering();
 
@@ -41,7 +41,7 @@ final class Together implements Ownership {
 
     private long turnNs;
 
-    Together(final Site site) {
+    Together(final SiteStreams site) {
         this.site = site;
         catalog = new Catalog(site);
         turnNs = site.env.clock().nanoTime() - TURN_NS;
@@ -57,7 +57,7 @@ final class Together implements Ownership {
     }
 
     /** Returns whether a site keeps its streams together, and only its peers have the list. */
-    static boolean lacksList(final Site site) {
+    static boolean lacksList(final SiteStreams site) {
         final SiteStream own = site.ownership instanceof Together ? site.stream(StreamList.NAME) : null;
         return own != null
                 && own.streamId() == null

@@ -1,18 +1,18 @@
 package io.venation.link.internal.source;
 
-import io.venation.codec.link.ChainReplyEncoder;
-import io.venation.codec.link.ChainRequestDecoder;
-import io.venation.codec.link.FollowReplyEncoder;
-import io.venation.codec.link.FollowResult;
+import io.venation.internal.codec.link.ChainReplyEncoder;
+import io.venation.internal.codec.link.ChainRequestDecoder;
+import io.venation.internal.codec.link.FollowReplyEncoder;
+import io.venation.internal.codec.link.FollowResult;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalGap;
 import io.venation.journal.JournalReader;
-import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.ChainPosition;
-import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Fields;
+import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.peer.Peer;
@@ -22,7 +22,7 @@ import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.RepairExchange;
 import io.venation.link.internal.wire.SiteFacts;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.session.SessionException;
 import java.io.IOException;
 import java.util.UUID;
@@ -97,7 +97,7 @@ final class Comparison implements AutoCloseable {
     /** Throws unless the sink may get the frames that the journal has now. */
     void requireStreamable() throws IOException {
         requireSameJournal();
-        final Epoch fence = control.state().role().fence();
+        final StreamEpoch fence = control.state().role().fence();
         if (fence != null) {
             throw new SessionException(
                     "another site has taken the stream over, in epoch " + fence.text() + ". Follow that site");
@@ -125,7 +125,7 @@ final class Comparison implements AutoCloseable {
         if (!isSameStream || next > control.durable()) {
             return differs;
         }
-        final long commonEnd = Math.min(next, control.state().lineage.fork(request.lineage(), Epoch::sequence));
+        final long commonEnd = Math.min(next, control.state().lineage.fork(request.lineage(), StreamEpoch::sequence));
         final JournalGap gap = reader.nextGap(next);
         final long kept = gap != null && gap.contains(next) ? gap.end() : Math.max(next, control.first());
         final Digest head = next < control.first() ? null : reader.chainHead(next);

@@ -1,15 +1,15 @@
 package io.venation.link.internal.source;
 
-import io.venation.codec.link.BatchEncoder;
-import io.venation.codec.link.ContentEncoder;
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
+import io.venation.internal.codec.link.BatchEncoder;
+import io.venation.internal.codec.link.ContentEncoder;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalGap;
 import io.venation.journal.JournalReader;
+import io.venation.journal.internal.JournalGap;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.RepairExchange;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.session.SessionException;
 import io.venation.session.internal.FrameOutput;
 import java.io.IOException;

@@ -1,16 +1,16 @@
 package io.venation.link.internal.source;
 
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.Turns;
 import io.venation.link.internal.proof.Signers;
-import io.venation.link.internal.scrub.Scrub;
+import io.venation.link.internal.scrub.BackgroundScrub;
 import io.venation.link.internal.wire.Channel;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.Report;
 import io.venation.link.internal.wire.ReportExchange;
-import io.venation.session.SessionHandler;
+import io.venation.session.internal.SessionHandler;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
     private final Signers signers;
     private final Consumer<String> log;
     private final List<SourceSession> sessions = new ArrayList<>();
-    private final Scrub scrub;
+    private final BackgroundScrub scrub;
 
     /** The connections that have reported. */
     private final Set<ReportExchange> exchanges = new LinkedHashSet<>();
@@ -74,7 +74,7 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
         this.site = site;
         this.log = log;
         signers = new Signers(env, env.workers().apply(Signers.WORKER_NAME));
-        scrub = new Scrub(env);
+        scrub = new BackgroundScrub(env);
     }
 
     /** Starts to serve a journal. Unless it is alone, its events begin with its name. */

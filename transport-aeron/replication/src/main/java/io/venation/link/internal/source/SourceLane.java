@@ -1,13 +1,13 @@
 package io.venation.link.internal.source;
 
-import io.venation.aeron.LineStatus;
-import io.venation.codec.link.ChainRequestDecoder;
-import io.venation.codec.link.FollowReplyEncoder;
-import io.venation.codec.link.FollowRequestDecoder;
-import io.venation.codec.link.FollowResult;
-import io.venation.codec.session.FailureCode;
-import io.venation.codec.session.MessageHeaderDecoder;
-import io.venation.journal.PeerStatus;
+import io.venation.aeron.internal.path.LineStatus;
+import io.venation.internal.codec.link.ChainRequestDecoder;
+import io.venation.internal.codec.link.FollowReplyEncoder;
+import io.venation.internal.codec.link.FollowRequestDecoder;
+import io.venation.internal.codec.link.FollowResult;
+import io.venation.internal.codec.session.FailureCode;
+import io.venation.internal.codec.session.MessageHeaderDecoder;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.link.internal.wire.FollowRequest;
 import io.venation.link.internal.wire.Lane;
 import io.venation.link.internal.wire.LinkProtocol;

@@ -1,8 +1,8 @@
 package io.venation.link.internal.source;
 
-import io.venation.aeron.LineStatus;
-import io.venation.frame.PrintableText;
-import io.venation.journal.PeerStatus;
+import io.venation.aeron.internal.path.LineStatus;
+import io.venation.frame.internal.PrintableText;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.link.StallCause;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.wire.Channel;

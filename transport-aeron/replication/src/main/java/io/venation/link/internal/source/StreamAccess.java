@@ -1,7 +1,7 @@
 package io.venation.link.internal.source;
 
-import io.venation.codec.session.FailureCode;
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
+import io.venation.internal.codec.session.FailureCode;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.wire.ReportExchange;
 import io.venation.security.KeyDirectory;

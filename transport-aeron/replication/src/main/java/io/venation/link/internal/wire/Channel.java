@@ -1,11 +1,11 @@
 package io.venation.link.internal.wire;
 
-import io.venation.aeron.LineStatus;
+import io.venation.aeron.internal.path.LineStatus;
 import io.venation.session.PathStatus;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
-import io.venation.session.SessionHandler;
 import io.venation.session.internal.FrameStream;
+import io.venation.session.internal.SessionHandler;
 import java.io.IOException;
 import org.agrona.sbe.MessageEncoderFlyweight;
 

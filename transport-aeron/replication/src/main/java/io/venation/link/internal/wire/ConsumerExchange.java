@@ -1,11 +1,11 @@
 package io.venation.link.internal.wire;
 
-import io.venation.codec.link.ConsumerCheckDecoder;
-import io.venation.codec.link.ConsumerCheckEncoder;
-import io.venation.codec.link.ConsumerPositionDecoder;
-import io.venation.codec.link.ConsumerPositionEncoder;
-import io.venation.codec.session.MessageHeaderDecoder;
-import io.venation.file.FileCommitter;
+import io.venation.file.internal.target.FileCommitter;
+import io.venation.internal.codec.link.ConsumerCheckDecoder;
+import io.venation.internal.codec.link.ConsumerCheckEncoder;
+import io.venation.internal.codec.link.ConsumerPositionDecoder;
+import io.venation.internal.codec.link.ConsumerPositionEncoder;
+import io.venation.internal.codec.session.MessageHeaderDecoder;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.Fields;
@@ -13,9 +13,9 @@ import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SharedPosition;
 import io.venation.link.internal.Environment;
-import io.venation.session.ControlText;
 import io.venation.session.ControlWriter;
 import io.venation.session.SessionException;
+import io.venation.session.internal.ControlText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.venation.link.internal.wire;
 
-import io.venation.codec.link.BooleanType;
-import io.venation.codec.link.FollowReplyDecoder;
-import io.venation.codec.link.FollowResult;
-import io.venation.journal.PeerStatus;
-import io.venation.journal.StreamContent;
+import io.venation.internal.codec.link.BooleanType;
+import io.venation.internal.codec.link.FollowReplyDecoder;
+import io.venation.internal.codec.link.FollowResult;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.StreamContent;
 import io.venation.receipt.Digest;
 import java.util.UUID;
 

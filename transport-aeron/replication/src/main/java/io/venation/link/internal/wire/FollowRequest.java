@@ -1,7 +1,7 @@
 package io.venation.link.internal.wire;
 
-import io.venation.codec.link.BooleanType;
-import io.venation.codec.link.FollowRequestDecoder;
+import io.venation.internal.codec.link.BooleanType;
+import io.venation.internal.codec.link.FollowRequestDecoder;
 import io.venation.journal.internal.Lineage;
 import io.venation.receipt.Digest;
 import java.util.UUID;

@@ -1,17 +1,17 @@
 package io.venation.link.internal.wire;
 
-import io.venation.codec.link.FetchPartDecoder;
-import io.venation.codec.link.FetchPartEncoder;
-import io.venation.codec.link.FetchRequestDecoder;
-import io.venation.codec.link.FetchRequestEncoder;
-import io.venation.codec.session.MessageHeaderDecoder;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
+import io.venation.internal.codec.link.FetchPartDecoder;
+import io.venation.internal.codec.link.FetchPartEncoder;
+import io.venation.internal.codec.link.FetchRequestDecoder;
+import io.venation.internal.codec.link.FetchRequestEncoder;
+import io.venation.internal.codec.session.MessageHeaderDecoder;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.security.KeyDirectory;
 import io.venation.security.Permission;
-import io.venation.session.ControlText;
+import io.venation.session.internal.ControlText;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;

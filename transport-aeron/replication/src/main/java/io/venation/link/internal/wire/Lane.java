@@ -1,9 +1,9 @@
 package io.venation.link.internal.wire;
 
-import io.venation.codec.session.MessageHeaderDecoder;
+import io.venation.internal.codec.session.MessageHeaderDecoder;
 import io.venation.link.internal.Worker;
 import io.venation.session.SessionException;
-import io.venation.session.SessionHandler;
+import io.venation.session.internal.SessionHandler;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.agrona.DirectBuffer;

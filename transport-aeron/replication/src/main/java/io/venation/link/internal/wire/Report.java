@@ -1,12 +1,12 @@
 package io.venation.link.internal.wire;
 
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
-import io.venation.journal.SegmentHeader;
-import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.receipt.Digest;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -106,7 +106,7 @@ public record Report(
             boolean isFenced,
             long durable,
             long messageCount,
-            Epoch grant,
+            StreamEpoch grant,
             long first,
             Digest chainHead,
             SiteFacts site) {
@@ -163,7 +163,7 @@ public record Report(
                         in.readBoolean(),
                         Fields.readCount(in, Fields.SEQUENCE_LIMIT),
                         Math.max(PeerStatus.UNKNOWN, in.readLong()),
-                        in.readBoolean() ? Epoch.read(in) : null,
+                        in.readBoolean() ? StreamEpoch.read(in) : null,
                         Fields.readCount(in, Fields.SEQUENCE_LIMIT),
                         Fields.readDigest(in),
                         SiteFacts.read(in));

@@ -1,12 +1,12 @@
 package io.venation.link.internal.wire;
 
-import io.venation.codec.link.SiteReportDecoder;
-import io.venation.codec.link.SiteReportEncoder;
+import io.venation.internal.codec.link.SiteReportDecoder;
+import io.venation.internal.codec.link.SiteReportEncoder;
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Fields;
-import io.venation.session.ControlText;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.session.ControlWriter;
+import io.venation.session.internal.ControlText;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;

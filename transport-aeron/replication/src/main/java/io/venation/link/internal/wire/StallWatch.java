@@ -1,6 +1,6 @@
 package io.venation.link.internal.wire;
 
-import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.link.SiteStatus;
 import io.venation.link.StallCause;
 import io.venation.session.PathStatus;

@@ -1,14 +1,14 @@
 package io.venation.link.internal.write;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.internal.CallGate;
 import io.venation.internal.DirectMemory;
 import io.venation.journal.JournalReader;
-import io.venation.journal.StreamContent;
-import io.venation.seal.FrameSealer;
+import io.venation.journal.internal.StreamContent;
 import io.venation.seal.ResultCode;
+import io.venation.seal.internal.FrameSealer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;

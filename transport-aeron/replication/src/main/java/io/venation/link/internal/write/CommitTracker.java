@@ -2,7 +2,7 @@ package io.venation.link.internal.write;
 
 import io.venation.internal.Timers;
 import io.venation.journal.JournalControl;
-import io.venation.journal.internal.Role;
+import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.Acknowledgement;
@@ -149,7 +149,7 @@ public final class CommitTracker {
      */
     boolean holdsSwitchover(final long nowNs) {
         holdEndNs = isHolding ? holdEndNs : nowNs + HOLD_NS;
-        isHolding = control.state().role() instanceof Role.HandingOver
+        isHolding = control.state().role() instanceof SiteRole.HandingOver
                 && nowNs - holdEndNs < 0
                 && lastTicket() > 0
                 && outcome(lastTicket()) == Outcome.PENDING;

@@ -1,6 +1,6 @@
 package io.venation.link.internal.write;
 
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.journal.FrameJournal;
 import io.venation.message.internal.FrameOutlet;
 import io.venation.message.internal.MessageLayout;

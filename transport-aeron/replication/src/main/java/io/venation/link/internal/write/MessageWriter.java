@@ -2,7 +2,7 @@ package io.venation.link.internal.write;
 
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
-import io.venation.journal.StreamContent;
+import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.link.Compression;
 import io.venation.link.internal.ZstdCodec;
@@ -12,7 +12,7 @@ import io.venation.message.MessageLimits;
 import io.venation.message.internal.BlockWriter;
 import io.venation.message.internal.MessageEncoder;
 import io.venation.message.internal.MessageSender;
-import io.venation.seal.FrameSealer;
+import io.venation.seal.internal.FrameSealer;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;

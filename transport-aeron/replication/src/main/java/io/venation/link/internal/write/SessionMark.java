@@ -1,6 +1,6 @@
 package io.venation.link.internal.write;
 
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

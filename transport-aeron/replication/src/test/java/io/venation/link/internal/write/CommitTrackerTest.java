@@ -9,12 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.internal.Timers;
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
-import io.venation.journal.SegmentHeader;
-import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
-import io.venation.journal.internal.Role;
+import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.SiteRole;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.Acknowledgement;
 import io.venation.link.internal.write.CommitTracker.Goal;
@@ -98,17 +98,17 @@ final class CommitTrackerTest {
         final UUID parent = control.state().epoch().id();
         return control.state()
                 .lineage
-                .with(new Epoch(
+                .with(new StreamEpoch(
                         new UUID(1, 1),
                         parent,
                         control.state().epoch().number() + 1,
                         0,
                         SegmentHeader.NO_HEAD,
                         0,
-                        Epoch.Cause.SWITCHOVER));
+                        StreamEpoch.Cause.SWITCHOVER));
     }
 
-    private void apply(final Role.Event event) throws IOException {
+    private void apply(final SiteRole.Event event) throws IOException {
         control.update(state -> state.apply(event));
         writer.commit();
     }
@@ -161,7 +161,7 @@ final class CommitTrackerTest {
     @Test
     void shouldAcknowledgeDuringASwitchover() throws IOException {
         write(1);
-        apply(new Role.StopWriter("b"));
+        apply(new SiteRole.StopWriter("b"));
         assertTrue(writer.isHolding() && writer.sender.isClosed() && !writer.isStopped());
         assertOutcomes(ACKNOWLEDGED, PENDING);
         confirm(1);
@@ -173,7 +173,7 @@ final class CommitTrackerTest {
     @Test
     void shouldNotDelayASwitchoverForALostSiteForEver() throws IOException {
         write(1);
-        control.update(state -> state.apply(new Role.StopWriter("b")));
+        control.update(state -> state.apply(new SiteRole.StopWriter("b")));
         assertTrue(tracker.holdsSwitchover(0) && tracker.holdsSwitchover(2_999_999_999L));
         assertFalse(tracker.holdsSwitchover(3_000_000_000L));
     }
@@ -200,7 +200,7 @@ final class CommitTrackerTest {
     @Test
     void shouldAcknowledgeNothingAfterAFence() throws Exception {
         write(1);
-        apply(new Role.Fence(later()));
+        apply(new SiteRole.Fence(later()));
         confirm(1);
         assertOutcomes(UNKNOWN, UNKNOWN);
         assertEquals(UNKNOWN, tracker.await(ticket, Long.MAX_VALUE));

@@ -1,7 +1,7 @@
 package io.venation.aeron.internal.congestion;
 
 import io.aeron.protocol.StatusMessageFlyweight;
-import io.venation.security.DatagramLayout;
+import io.venation.security.internal.DatagramLayout;
 import java.nio.ByteOrder;
 import org.agrona.MutableDirectBuffer;
 

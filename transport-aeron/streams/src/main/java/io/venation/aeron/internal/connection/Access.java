@@ -2,12 +2,12 @@ package io.venation.aeron.internal.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.venation.codec.security.AccessReplyDecoder;
-import io.venation.codec.security.AccessReplyEncoder;
-import io.venation.codec.security.AccessRequestEncoder;
-import io.venation.codec.security.MessageHeaderDecoder;
-import io.venation.codec.security.MessageHeaderEncoder;
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
+import io.venation.internal.codec.security.AccessReplyDecoder;
+import io.venation.internal.codec.security.AccessReplyEncoder;
+import io.venation.internal.codec.security.AccessRequestEncoder;
+import io.venation.internal.codec.security.MessageHeaderDecoder;
+import io.venation.internal.codec.security.MessageHeaderEncoder;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.regex.Pattern;

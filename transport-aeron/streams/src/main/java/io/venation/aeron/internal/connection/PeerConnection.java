@@ -1,12 +1,12 @@
 package io.venation.aeron.internal.connection;
 
 import io.venation.aeron.internal.path.NetworkPath;
-import io.venation.security.ConnectionHandler;
-import io.venation.security.ConnectionKeys;
-import io.venation.security.DatagramKeys;
-import io.venation.security.DatagramPeer;
-import io.venation.security.KeyNumbers;
-import io.venation.security.MessageOutput;
+import io.venation.security.internal.ConnectionHandler;
+import io.venation.security.internal.ConnectionKeys;
+import io.venation.security.internal.DatagramKeys;
+import io.venation.security.internal.DatagramPeer;
+import io.venation.security.internal.KeyNumbers;
+import io.venation.security.internal.MessageOutput;
 import io.venation.security.internal.TunnelEnd;
 import java.io.IOException;
 import java.net.InetSocketAddress;

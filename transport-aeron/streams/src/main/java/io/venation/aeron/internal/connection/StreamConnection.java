@@ -1,6 +1,6 @@
 package io.venation.aeron.internal.connection;
 
-import io.venation.security.DatagramKeys;
+import io.venation.security.internal.DatagramKeys;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.agrona.DirectBuffer;

@@ -2,7 +2,7 @@ package io.venation.aeron.internal.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,9 +1,9 @@
 package io.venation.aeron.internal.driver;
 
 import io.venation.aeron.internal.AeronClients;
-import io.venation.nativehash.ProcessDirectory;
-import io.venation.tuning.HostFacts;
-import io.venation.tuning.HostFacts.SharedMemory;
+import io.venation.nativehash.internal.ProcessDirectory;
+import io.venation.tuning.internal.HostFacts;
+import io.venation.tuning.internal.HostFacts.SharedMemory;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.venation.aeron.internal.driver;
 
 import io.aeron.driver.ThreadingMode;
-import io.venation.aeron.ChannelNodes;
 import io.venation.aeron.LineOptions;
 import io.venation.aeron.ReceiveLimits;
-import io.venation.security.DatagramKeys;
+import io.venation.aeron.internal.encryption.ChannelNodes;
+import io.venation.security.internal.DatagramKeys;
 import io.venation.tuning.Profile;
 import org.agrona.ErrorHandler;
 

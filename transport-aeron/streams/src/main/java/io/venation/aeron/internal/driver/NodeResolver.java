@@ -1,7 +1,7 @@
 package io.venation.aeron.internal.driver;
 
 import io.aeron.driver.DefaultNameResolver;
-import io.venation.aeron.ChannelNodes;
+import io.venation.aeron.internal.encryption.ChannelNodes;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

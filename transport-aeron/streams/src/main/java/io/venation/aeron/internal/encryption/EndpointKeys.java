@@ -1,10 +1,9 @@
 package io.venation.aeron.internal.encryption;
 
 import io.aeron.driver.media.UdpChannel;
-import io.venation.aeron.ChannelNodes;
 import io.venation.aeron.internal.path.NetworkPaths;
-import io.venation.security.DatagramKeys;
-import io.venation.security.DatagramPeer;
+import io.venation.security.internal.DatagramKeys;
+import io.venation.security.internal.DatagramPeer;
 import java.util.function.Supplier;
 import org.agrona.concurrent.status.AtomicCounter;
 

@@ -1,6 +1,6 @@
 package io.venation.aeron.internal.encryption;
 
-import io.venation.security.DatagramPeer;
+import io.venation.security.internal.DatagramPeer;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

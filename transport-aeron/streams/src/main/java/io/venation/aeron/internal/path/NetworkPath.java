@@ -2,10 +2,10 @@ package io.venation.aeron.internal.path;
 
 import io.aeron.ChannelUri;
 import io.aeron.driver.Configuration;
-import io.venation.security.DatagramLayout;
-import io.venation.security.DatagramPeer;
-import io.venation.security.PeerAddress;
+import io.venation.security.internal.DatagramLayout;
+import io.venation.security.internal.DatagramPeer;
 import io.venation.security.internal.HostAddresses;
+import io.venation.security.internal.PeerAddress;
 import io.venation.security.internal.TunnelEnd;
 import java.io.IOException;
 import java.net.InetAddress;

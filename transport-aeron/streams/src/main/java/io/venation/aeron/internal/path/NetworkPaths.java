@@ -5,7 +5,7 @@ import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.driver.Configuration;
 import io.venation.internal.CallGate;
-import io.venation.security.DatagramCipher;
+import io.venation.security.internal.DatagramCipher;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

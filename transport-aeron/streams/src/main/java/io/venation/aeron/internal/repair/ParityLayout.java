@@ -1,7 +1,7 @@
 package io.venation.aeron.internal.repair;
 
 import io.aeron.protocol.DataHeaderFlyweight;
-import io.venation.nativehash.NativeLibrary;
+import io.venation.nativehash.internal.NativeLibrary;
 import io.venation.nativehash.internal.Xor;
 import java.util.Objects;
 import org.agrona.DirectBuffer;

@@ -21,7 +21,7 @@ import io.venation.aeron.internal.repair.ParityEncoder;
 import io.venation.aeron.internal.repair.ParityStrength;
 import io.venation.aeron.internal.repair.RepairQueue;
 import io.venation.aeron.internal.repair.RepairWatch;
-import io.venation.security.DatagramPeer;
+import io.venation.security.internal.DatagramPeer;
 import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.venation.aeron.internal.socket;
 
-import io.venation.security.DatagramLayout;
+import io.venation.security.internal.DatagramLayout;
 import java.io.IOException;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.venation.aeron.internal.socket;
 
-import io.venation.security.DatagramPeer;
+import io.venation.security.internal.DatagramPeer;
 import java.nio.ByteBuffer;
 
 /** Takes Aeron's datagrams, and sends them in their order. One thread: the driver's sender. */

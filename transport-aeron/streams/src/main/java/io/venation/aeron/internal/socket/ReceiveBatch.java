@@ -1,6 +1,6 @@
 package io.venation.aeron.internal.socket;
 
-import io.venation.nativehash.NativeLibrary;
+import io.venation.nativehash.internal.NativeLibrary;
 import io.venation.nativehash.internal.Sockets;
 import java.net.Inet6Address;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 package io.venation.aeron.internal.socket;
 
-import io.venation.security.DatagramCipher;
-import io.venation.security.DatagramLayout;
-import io.venation.security.DatagramPeer;
+import io.venation.security.internal.DatagramCipher;
+import io.venation.security.internal.DatagramLayout;
+import io.venation.security.internal.DatagramPeer;
 import java.nio.ByteBuffer;
 
 /**

@@ -4,7 +4,7 @@ import io.aeron.Image;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.internal.DirectMemory;
 import io.venation.seal.internal.ShortFrames;
 import org.agrona.DirectBuffer;

@@ -1,7 +1,7 @@
 package io.venation.aeron.internal.stream;
 
 import io.aeron.logbuffer.FrameDescriptor;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.seal.FrameVerifier;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -3,7 +3,7 @@ package io.venation.aeron.internal.driver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
-import io.venation.nativehash.ProcessDirectory;
+import io.venation.nativehash.internal.ProcessDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

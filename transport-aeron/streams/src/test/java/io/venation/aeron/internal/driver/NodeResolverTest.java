@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.aeron.ChannelNodes;
-import io.venation.security.DatagramKeys;
+import io.venation.aeron.internal.encryption.ChannelNodes;
+import io.venation.security.internal.DatagramKeys;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

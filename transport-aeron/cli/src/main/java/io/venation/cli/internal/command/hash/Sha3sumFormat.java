@@ -1,6 +1,6 @@
 package io.venation.cli.internal.command.hash;
 
-import io.venation.cli.Console;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.text.OsError;
 import io.venation.tuning.internal.TypedText;

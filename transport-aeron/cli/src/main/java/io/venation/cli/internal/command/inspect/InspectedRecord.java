@@ -1,12 +1,12 @@
 package io.venation.cli.internal.command.inspect;
 
-import io.venation.cli.Json;
-import io.venation.frame.LatticeCoordinates;
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.cli.internal.text.Json;
+import io.venation.frame.internal.LatticeCoordinates;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.receipt.Digest;
-import io.venation.receipt.Receipt;
 import io.venation.receipt.Suite;
+import io.venation.receipt.internal.Receipt;
 import io.venation.seal.RejectReason;
 import java.math.BigInteger;
 

@@ -1,10 +1,10 @@
 package io.venation.cli.internal.command.inspect;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
-import io.venation.journal.SegmentHeader;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.journal.internal.FrameEntry;
+import io.venation.journal.internal.SegmentHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.foreign.Arena;

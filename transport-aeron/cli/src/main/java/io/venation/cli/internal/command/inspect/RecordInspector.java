@@ -1,20 +1,20 @@
 package io.venation.cli.internal.command.inspect;
 
-import io.venation.frame.LatticeCoordinates;
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.LatticeCoordinates;
+import io.venation.frame.internal.OffHeap;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
-import io.venation.journal.SegmentHeader;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.receipt.Digest;
-import io.venation.receipt.Receipt;
-import io.venation.receipt.ReceiptChain;
 import io.venation.receipt.ReceiptFlyweight;
-import io.venation.receipt.ReceiptIds;
-import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
+import io.venation.receipt.internal.Receipt;
+import io.venation.receipt.internal.ReceiptChain;
+import io.venation.receipt.internal.ReceiptIds;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
-import io.venation.seal.ReceiptRules;
 import io.venation.seal.RejectReason;
+import io.venation.seal.internal.ReceiptRules;
 import java.util.HexFormat;
 
 /**

@@ -1,9 +1,9 @@
 package io.venation.cli.internal.command.keys;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
-import io.venation.cli.Json;
 import io.venation.cli.internal.option.PasswordOption;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.text.Json;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
 import io.venation.security.NodeKey;

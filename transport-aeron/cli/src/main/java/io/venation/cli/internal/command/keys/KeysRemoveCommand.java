@@ -1,7 +1,7 @@
 package io.venation.cli.internal.command.keys;
 
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.text.Json;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.Callable;

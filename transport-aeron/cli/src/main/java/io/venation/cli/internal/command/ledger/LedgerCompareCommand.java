@@ -1,14 +1,14 @@
 package io.venation.cli.internal.command.ledger;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
-import io.venation.consensus.Branches;
-import io.venation.consensus.Evidence;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.text.Json;
+import io.venation.consensus.internal.Branches;
+import io.venation.consensus.internal.Evidence;
 import io.venation.node.Certificate;
 import io.venation.security.NodeId;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

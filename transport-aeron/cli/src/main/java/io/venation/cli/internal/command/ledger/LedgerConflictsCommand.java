@@ -1,15 +1,15 @@
 package io.venation.cli.internal.command.ledger;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
-import io.venation.cli.Json;
-import io.venation.cli.RawText;
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.RawText;
+import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.NodeClient;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.OrderedMap;
-import io.venation.ledger.WriteConflict;
+import io.venation.ledger.internal.WriteConflict;
 import io.venation.receipt.Digest;
 import java.io.IOException;
 import java.util.Arrays;

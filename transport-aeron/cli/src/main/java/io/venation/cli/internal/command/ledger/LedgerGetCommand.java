@@ -1,13 +1,13 @@
 package io.venation.cli.internal.command.ledger;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
-import io.venation.cli.Json;
-import io.venation.cli.RawText;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.command.inspect.ProofPrinter;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.RawText;
+import io.venation.cli.internal.text.Json;
 import io.venation.host.NodeClient;
-import io.venation.ledger.MapProof;
+import io.venation.ledger.internal.MapProof;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.venation.cli.internal.command.ledger;
 
-import io.venation.cli.Console;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.RunningNodeOption;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.text.Json;
 import io.venation.host.NodeClient;
 import io.venation.host.VenationNode;
-import io.venation.ledger.LedgerDefinition;
+import io.venation.ledger.internal.LedgerDefinition;
 import io.venation.receipt.Digest;
 import java.io.IOException;
 import java.util.List;

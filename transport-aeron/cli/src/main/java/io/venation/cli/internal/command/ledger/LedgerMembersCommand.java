@@ -1,10 +1,10 @@
 package io.venation.cli.internal.command.ledger;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Terminal;
+import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.NodeReport;
 import io.venation.cli.internal.text.NodeStatusText;
 import io.venation.host.NodeClient;

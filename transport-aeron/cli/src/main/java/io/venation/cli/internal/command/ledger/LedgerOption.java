@@ -1,11 +1,11 @@
 package io.venation.cli.internal.command.ledger;
 
-import io.venation.cli.CommandFailure;
 import io.venation.cli.internal.option.RunningNodeOption;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.host.NodeClient;
-import io.venation.ledger.LedgerDefinition;
-import io.venation.ledger.MapProof;
-import io.venation.ledger.NamedProof;
+import io.venation.ledger.internal.LedgerDefinition;
+import io.venation.ledger.internal.MapProof;
+import io.venation.ledger.internal.NamedProof;
 import java.io.IOException;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;

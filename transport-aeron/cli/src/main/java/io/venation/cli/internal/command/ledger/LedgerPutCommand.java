@@ -1,7 +1,7 @@
 package io.venation.cli.internal.command.ledger;
 
-import io.venation.cli.CommandFailure;
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.ledger.OrderedMap;
 import java.io.IOException;
 import java.util.concurrent.Callable;

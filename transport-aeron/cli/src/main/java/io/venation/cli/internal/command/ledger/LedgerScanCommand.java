@@ -1,9 +1,9 @@
 package io.venation.cli.internal.command.ledger;
 
-import io.venation.cli.Console;
-import io.venation.cli.Json;
-import io.venation.cli.RawText;
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.RawText;
+import io.venation.cli.internal.text.Json;
 import io.venation.host.NodeClient;
 import io.venation.ledger.CertifiedMap;
 import java.io.IOException;

@@ -1,18 +1,18 @@
 package io.venation.cli.internal.command.ledger;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
-import io.venation.cli.Json;
-import io.venation.cli.RawText;
 import io.venation.cli.internal.option.RunningNodeOption;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.RawText;
 import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.NodeClient;
 import io.venation.host.NodeClient.Submission;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.OrderedMap;
-import io.venation.ledger.ProvisionalWrites;
-import io.venation.tree.TreeNodeLayout;
+import io.venation.ledger.internal.ProvisionalWrites;
+import io.venation.tree.internal.TreeNodeLayout;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;

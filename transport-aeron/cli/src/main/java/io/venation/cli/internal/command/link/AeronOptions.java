@@ -2,7 +2,7 @@ package io.venation.cli.internal.command.link;
 
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
-import io.venation.aeron.ChannelKeys;
+import io.venation.aeron.internal.encryption.ChannelKeys;
 import java.nio.file.Path;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

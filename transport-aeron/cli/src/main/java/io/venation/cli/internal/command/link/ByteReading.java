@@ -1,8 +1,8 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
 import io.venation.cli.internal.option.StorageCommand;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.text.Json;
 import io.venation.link.LinkReader;
 import java.io.IOException;
 import java.nio.file.Path;

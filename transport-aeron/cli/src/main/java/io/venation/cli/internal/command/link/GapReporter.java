@@ -1,8 +1,8 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.Json;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.text.Amount;
+import io.venation.cli.internal.text.Json;
 import io.venation.link.internal.write.MessageWriter;
 import java.util.ArrayDeque;
 import java.util.Queue;

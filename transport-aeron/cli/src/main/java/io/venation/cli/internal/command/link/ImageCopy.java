@@ -7,7 +7,7 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.text.Amount;
 import io.venation.link.LinkMessageWriter;
 import io.venation.link.internal.write.SessionMark;

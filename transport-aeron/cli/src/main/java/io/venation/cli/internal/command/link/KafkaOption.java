@@ -1,7 +1,7 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.CommandFailure;
 import io.venation.cli.internal.option.HostPort;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.kafka.internal.KafkaEndpoint;
 import io.venation.kafka.internal.KafkaOptions;
 import io.venation.link.Acknowledgement;

@@ -1,6 +1,6 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.text.OsError;
 import io.venation.kafka.internal.KafkaOptions;
 import io.venation.tuning.internal.TypedText;

@@ -1,6 +1,6 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.Console;
+import io.venation.cli.internal.process.Console;
 import io.venation.journal.Retention;
 import io.venation.link.internal.RetentionText;
 import java.util.regex.Matcher;

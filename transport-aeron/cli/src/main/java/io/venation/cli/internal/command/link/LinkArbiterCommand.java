@@ -1,10 +1,10 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
-import io.venation.frame.PrintableText;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.text.Json;
+import io.venation.frame.internal.PrintableText;
 import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.EtcdArbiter;

@@ -1,12 +1,12 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.process.Terminal;
-import io.venation.frame.PrintableText;
+import io.venation.cli.internal.text.Json;
+import io.venation.frame.internal.PrintableText;
 import io.venation.link.internal.site.Deletion;
 import io.venation.link.internal.site.Order;
 import io.venation.link.internal.site.OrderWait;

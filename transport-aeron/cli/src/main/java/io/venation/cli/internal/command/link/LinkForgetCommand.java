@@ -1,9 +1,9 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.text.Json;
 import io.venation.journal.JournalControl;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.site.Retirement;

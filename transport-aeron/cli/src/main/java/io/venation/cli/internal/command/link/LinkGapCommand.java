@@ -1,12 +1,12 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.text.Json;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
-import io.venation.journal.StreamContent;
+import io.venation.journal.internal.StreamContent;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.scrub.Gaps;
 import io.venation.link.internal.scrub.LostFrames;

@@ -1,12 +1,12 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
+import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.LinkStatusText;
-import io.venation.frame.PrintableText;
+import io.venation.frame.internal.PrintableText;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalDirectory;
+import io.venation.journal.internal.JournalDirectory;
 import io.venation.link.SiteStatus;
 import io.venation.link.StreamStatus;
 import io.venation.link.internal.FileErrors;

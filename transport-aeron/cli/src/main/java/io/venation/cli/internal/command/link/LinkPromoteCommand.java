@@ -1,11 +1,11 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
-import io.venation.journal.internal.Epoch;
+import io.venation.cli.internal.text.Json;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.StreamStatus;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.site.Promotion;
@@ -140,7 +140,7 @@ public final class LinkPromoteCommand extends StorageCommand {
     private void print(final Path journal, final Promotion.Result result) {
         final String name = LinkProtocol.streamName(journal);
         final String prefix = journal.equals(directory) ? "" : name + ": ";
-        final boolean wasForced = result.isChanged() && result.epoch().cause() == Epoch.Cause.TAKE_OVER;
+        final boolean wasForced = result.isChanged() && result.epoch().cause() == StreamEpoch.Cause.TAKE_OVER;
         if (wasForced) {
             console()
                     .error("warning: " + prefix

@@ -1,11 +1,11 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.Terminal;
+import io.venation.cli.internal.text.Json;
 import io.venation.journal.JournalControl;
-import io.venation.journal.StreamContent;
+import io.venation.journal.internal.StreamContent;
 import io.venation.link.FrameProof;
 import io.venation.link.MessageProof;
 import java.io.IOException;

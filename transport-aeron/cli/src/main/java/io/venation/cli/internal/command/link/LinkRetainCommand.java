@@ -1,9 +1,9 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.text.Amount;
+import io.venation.cli.internal.text.Json;
 import io.venation.journal.JournalControl;
 import io.venation.journal.RetentionHold;
 import io.venation.link.ConsumerStatus;

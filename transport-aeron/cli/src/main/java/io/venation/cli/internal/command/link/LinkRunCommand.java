@@ -1,7 +1,7 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.aeron.CounterMetrics;
 import io.venation.aeron.LineOptions;
+import io.venation.aeron.internal.CounterMetrics;
 import io.venation.cli.internal.http.PageServer;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.LineOption;

@@ -2,7 +2,7 @@ package io.venation.cli.internal.command.link;
 
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.ReceivePortOption;
-import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.link.internal.aeron.SitePlan;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,20 +1,20 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.CommandFailure;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.LinkStatusText;
 import io.venation.cli.internal.text.PathText;
 import io.venation.cli.internal.text.StatusJson;
-import io.venation.frame.PrintableText;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.PrintableText;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalGap;
-import io.venation.journal.PeerStatus;
-import io.venation.journal.StreamContent;
+import io.venation.journal.internal.JournalGap;
+import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.link.Compression;
 import io.venation.link.ConsumerStatus;

@@ -1,18 +1,18 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.ConfigFile;
 import io.venation.cli.internal.option.DurationText;
 import io.venation.cli.internal.option.StorageCommand;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.text.Json;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalDirectory;
-import io.venation.journal.StreamContent;
+import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.Refusals;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamContent;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
 import io.venation.link.LinkMessageWriter;

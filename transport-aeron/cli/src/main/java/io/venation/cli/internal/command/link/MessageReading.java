@@ -1,8 +1,8 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
 import io.venation.cli.internal.option.StorageCommand;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.text.Json;
 import io.venation.link.GapNote;
 import io.venation.link.LinkMessageReader;
 import io.venation.message.ControlledMessageHandler;

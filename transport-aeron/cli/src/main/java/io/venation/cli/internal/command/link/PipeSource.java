@@ -1,6 +1,6 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.Console;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Amount;
 import io.venation.link.LinkMessageWriter;

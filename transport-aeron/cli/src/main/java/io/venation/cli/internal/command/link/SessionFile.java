@@ -6,7 +6,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.internal.state.JournalHistory;
 import io.venation.link.internal.write.SessionMark;
 import io.venation.store.StoreException;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

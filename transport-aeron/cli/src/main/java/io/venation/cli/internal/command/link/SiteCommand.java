@@ -1,11 +1,10 @@
 package io.venation.cli.internal.command.link;
 
 import io.aeron.exceptions.AeronException;
-import io.venation.aeron.CounterMetrics;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
 import io.venation.aeron.PlaneContext;
-import io.venation.cli.CommandFailure;
+import io.venation.aeron.internal.CounterMetrics;
 import io.venation.cli.internal.http.PageOption;
 import io.venation.cli.internal.http.PageServer;
 import io.venation.cli.internal.option.ConfigFile;
@@ -13,6 +12,7 @@ import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.MtuOption;
 import io.venation.cli.internal.option.NetworkOption;
 import io.venation.cli.internal.option.StorageCommand;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.ServeRunner;
 import io.venation.cli.internal.process.Signals;
 import io.venation.kafka.internal.KafkaEndpoint;

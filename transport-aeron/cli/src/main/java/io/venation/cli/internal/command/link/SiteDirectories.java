@@ -3,7 +3,7 @@ package io.venation.cli.internal.command.link;
 import io.venation.internal.PrivateFiles;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.site.StreamDirectories;
-import io.venation.store.StoreFiles;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.venation.cli.internal.command.link;
 
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalGap;
-import io.venation.journal.internal.Epoch;
+import io.venation.journal.internal.JournalGap;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.scrub.LostFrames;
 import io.venation.seal.RejectReason;
 import java.io.IOException;
@@ -45,7 +45,7 @@ sealed interface StreamReading extends AutoCloseable permits ByteReading, Messag
             }
             final boolean isRecorded = sequence >= control.first()
                     && control.state().lineage.epochs().stream()
-                            .anyMatch(epoch -> epoch.cause() == Epoch.Cause.GAP
+                            .anyMatch(epoch -> epoch.cause() == StreamEpoch.Cause.GAP
                                     && epoch.sequence() <= sequence
                                     && epoch.sequence() >= control.first());
             return isRecorded ? " are missing: `venation link gap` has given them up" : " are not in the journal";

@@ -1,7 +1,7 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.CommandFailure;
 import io.venation.cli.internal.option.StorageCommand;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.LinkStatusText;
 import io.venation.cli.internal.text.OsError;

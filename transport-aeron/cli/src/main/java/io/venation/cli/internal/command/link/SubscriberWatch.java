@@ -4,7 +4,7 @@ import io.aeron.AeronCounters;
 import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.driver.status.StreamCounter;
-import io.venation.cli.Console;
+import io.venation.cli.internal.process.Console;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

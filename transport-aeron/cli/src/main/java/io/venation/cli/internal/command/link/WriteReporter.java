@@ -1,7 +1,7 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.cli.Json;
 import io.venation.cli.internal.option.StorageCommand;
+import io.venation.cli.internal.text.Json;
 import io.venation.internal.WakingThread;
 import io.venation.link.internal.write.CommitTracker.Outcome;
 import io.venation.link.internal.write.JournalWriter;

@@ -9,7 +9,7 @@ import io.venation.aeron.FramePublication;
 import io.venation.aeron.FrameSubscription;
 import io.venation.aeron.LatticePlane;
 import io.venation.aeron.PlaneContext;
-import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
 import io.venation.frame.LatticeFrame;
 import io.venation.seal.RejectReason;

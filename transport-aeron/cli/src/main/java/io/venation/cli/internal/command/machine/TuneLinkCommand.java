@@ -1,15 +1,15 @@
 package io.venation.cli.internal.command.machine;
 
 import io.venation.aeron.ReceiveLimits;
-import io.venation.cli.Console;
-import io.venation.cli.LineUnit;
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.option.LineUnit;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.text.Amount;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.session.SessionEndpoint;
-import io.venation.tuning.HostFacts;
-import io.venation.tuning.LinkMemory;
+import io.venation.tuning.internal.HostFacts;
+import io.venation.tuning.internal.LinkMemory;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;

@@ -1,15 +1,15 @@
 package io.venation.cli.internal.command.machine;
 
 import io.aeron.exceptions.AeronException;
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Signals;
-import io.venation.tuning.HostFacts;
+import io.venation.cli.internal.text.Json;
 import io.venation.tuning.Profile;
 import io.venation.tuning.Profile.Key;
-import io.venation.tuning.ProfileSearch;
+import io.venation.tuning.internal.HostFacts;
+import io.venation.tuning.internal.ProfileSearch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

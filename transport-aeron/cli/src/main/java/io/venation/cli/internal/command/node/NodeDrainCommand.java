@@ -1,14 +1,14 @@
 package io.venation.cli.internal.command.node;
 
-import io.venation.cam.StoreLedger;
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
-import io.venation.cli.Json;
+import io.venation.cam.internal.StoreLedger;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.RunningNodeOption;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Progress;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Amount;
+import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.NodeReport;
 import io.venation.frame.LatticeFrame;
 import io.venation.host.NodeClient;
@@ -72,7 +72,7 @@ public final class NodeDrainCommand implements Callable<Integer> {
             if (!isCancelled) {
                 requireRoom(status, id, capacities);
             }
-            client.submitCertified(io.venation.cam.StoreCommand.drain(id.digest(), !isCancelled)
+            client.submitCertified(io.venation.cam.internal.StoreCommand.drain(id.digest(), !isCancelled)
                     .toBytes());
             if (isDrained(client, id) == isCancelled) {
                 throw new CommandFailure("the ledger has not confirmed the command. Try again");

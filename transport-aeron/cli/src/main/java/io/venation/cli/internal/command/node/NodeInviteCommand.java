@@ -1,10 +1,10 @@
 package io.venation.cli.internal.command.node;
 
-import io.venation.cli.Console;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.DurationText;
 import io.venation.cli.internal.option.NodeOption;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.text.Json;
 import io.venation.host.Invitation;
 import java.io.IOException;
 import java.time.Duration;

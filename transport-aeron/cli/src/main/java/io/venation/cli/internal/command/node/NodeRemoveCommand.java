@@ -1,9 +1,9 @@
 package io.venation.cli.internal.command.node;
 
-import io.venation.cli.Console;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.RunningNodeOption;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.NodeClient;
 import io.venation.security.NodeId;

@@ -2,15 +2,15 @@ package io.venation.cli.internal.command.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.venation.cli.Console;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.DurationText;
 import io.venation.cli.internal.option.RunningNodeOption;
-import io.venation.host.DeliveryProof;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.text.Json;
 import io.venation.host.NodeClient;
 import io.venation.host.NodeClient.Delivery;
-import io.venation.node.Payload;
+import io.venation.host.internal.DeliveryProof;
+import io.venation.node.internal.Payload;
 import io.venation.security.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;

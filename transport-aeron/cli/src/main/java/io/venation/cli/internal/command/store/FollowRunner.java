@@ -1,12 +1,12 @@
 package io.venation.cli.internal.command.store;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.command.store.StoreSources.Traffic;
 import io.venation.cli.internal.option.StorageCommand;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Amount;
+import io.venation.cli.internal.text.Json;
 import io.venation.object.FrameFault;
 import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;

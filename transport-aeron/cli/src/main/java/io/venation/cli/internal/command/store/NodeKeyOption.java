@@ -1,8 +1,8 @@
 package io.venation.cli.internal.command.store;
 
-import io.venation.cli.Console;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.PasswordOption;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Signals;
 import io.venation.host.DistributedCAM;
 import io.venation.host.NodeDirectory;

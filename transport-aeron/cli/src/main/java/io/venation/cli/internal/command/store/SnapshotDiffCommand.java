@@ -1,9 +1,9 @@
 package io.venation.cli.internal.command.store;
 
-import io.venation.cli.Json;
-import io.venation.cli.RawText;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StoredPath;
+import io.venation.cli.internal.process.RawText;
+import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.MapKeyText;
 import io.venation.cli.internal.text.OmissionReport;
 import io.venation.graph.RootKind;
@@ -12,7 +12,7 @@ import io.venation.object.DirectoryEntry;
 import io.venation.object.DirectoryReader;
 import io.venation.receipt.Digest;
 import io.venation.snapshot.DirectoryDiff;
-import io.venation.store.VerifyingSource;
+import io.venation.store.internal.VerifyingSource;
 import io.venation.tree.TreeDiff;
 import java.io.IOException;
 import java.util.stream.Collectors;

@@ -1,8 +1,8 @@
 package io.venation.cli.internal.command.store;
 
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.process.Terminal;
+import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.OmissionReport;
 import io.venation.cli.internal.text.OmissionReport.Omissions;
 import io.venation.object.DirectoryReader;

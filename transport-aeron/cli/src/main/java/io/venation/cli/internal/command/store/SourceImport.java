@@ -1,16 +1,16 @@
 package io.venation.cli.internal.command.store;
 
-import io.venation.cli.CommandFailure;
 import io.venation.cli.internal.option.SourceSelection;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Progress;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.OmissionReport;
 import io.venation.file.FileTreeImporter;
-import io.venation.file.FileTreeScan;
 import io.venation.file.OmittedEntries;
-import io.venation.file.RawPath;
 import io.venation.file.SourceOptions;
-import io.venation.file.SourcePaths;
+import io.venation.file.internal.RawPath;
+import io.venation.file.internal.source.FileTreeScan;
+import io.venation.file.internal.source.SourcePaths;
 import io.venation.object.ObjectWriter;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.RootedStore;

@@ -1,17 +1,17 @@
 package io.venation.cli.internal.command.store;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
-import io.venation.cli.Json;
-import io.venation.cli.RawText;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.RawText;
 import io.venation.cli.internal.text.Amount;
+import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.OmissionReport;
 import io.venation.cli.internal.text.OmissionReport.Omissions;
 import io.venation.cli.internal.text.OsError;
-import io.venation.file.FileTreeWalk;
 import io.venation.file.OmittedEntries;
-import io.venation.file.RawPath;
 import io.venation.file.SourceOptions;
+import io.venation.file.internal.RawPath;
+import io.venation.file.internal.source.FileTreeWalk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;

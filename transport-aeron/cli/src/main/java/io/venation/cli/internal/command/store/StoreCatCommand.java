@@ -1,8 +1,8 @@
 package io.venation.cli.internal.command.store;
 
-import io.venation.cli.CommandFailure;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StoredPath;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.graph.RootKind;
 import io.venation.object.ObjectReader;
 import java.io.IOException;

@@ -1,18 +1,18 @@
 package io.venation.cli.internal.command.store;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
 import io.venation.cli.internal.option.PathArgument;
 import io.venation.cli.internal.option.StoredPath;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Progress;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Amount;
+import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.OmissionReport;
 import io.venation.cli.internal.text.OmissionReport.Entries;
 import io.venation.cli.internal.text.OmissionReport.Omissions;
-import io.venation.file.FileTreeRestorer;
 import io.venation.file.OmittedEntries;
-import io.venation.file.SourcePaths;
+import io.venation.file.internal.source.SourcePaths;
+import io.venation.file.internal.target.FileTreeRestorer;
 import io.venation.graph.RootKind;
 import io.venation.object.DirectoryReader;
 import io.venation.object.ObjectReader;

@@ -1,11 +1,11 @@
 package io.venation.cli.internal.command.store;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StoredPath;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.text.EntryJson;
+import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.MapKeyText;
 import io.venation.cli.internal.text.OmissionReport;
 import io.venation.object.DirectoryEntry;
@@ -15,7 +15,7 @@ import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
 import io.venation.snapshot.Snapshots;
 import io.venation.store.StoreView;
-import io.venation.store.VerifyingSource;
+import io.venation.store.internal.VerifyingSource;
 import io.venation.tree.TreeCursor;
 import io.venation.tree.TypedValue;
 import io.venation.tree.ValueForm;

@@ -1,12 +1,12 @@
 package io.venation.cli.internal.command.store;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
 import io.venation.cli.internal.option.SourceSelection;
 import io.venation.cli.internal.option.StoreOpener;
 import io.venation.cli.internal.option.StoredPath;
 import io.venation.cli.internal.option.SuiteName;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.text.Amount;
+import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.OmissionReport;
 import io.venation.cli.internal.text.OmissionReport.Omissions;
 import io.venation.file.FileTreeImporter;

@@ -1,9 +1,9 @@
 package io.venation.cli.internal.command.store;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StoredPath;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.text.Json;
 import io.venation.receipt.Digest;
 import io.venation.snapshot.Snapshot;
 import io.venation.snapshot.Snapshots;

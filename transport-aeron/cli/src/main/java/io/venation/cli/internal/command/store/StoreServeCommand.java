@@ -1,10 +1,8 @@
 package io.venation.cli.internal.command.store;
 
 import io.aeron.exceptions.AeronException;
-import io.venation.aeron.CounterMetrics;
 import io.venation.aeron.EmbeddedDriver;
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
+import io.venation.aeron.internal.CounterMetrics;
 import io.venation.cli.internal.http.PageOption;
 import io.venation.cli.internal.http.PageServer;
 import io.venation.cli.internal.option.ConfigFile;
@@ -12,10 +10,12 @@ import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.LineOption;
 import io.venation.cli.internal.option.MtuOption;
 import io.venation.cli.internal.option.NetworkOption;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.ServeRunner;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.CommandMetrics;
+import io.venation.cli.internal.text.Json;
 import io.venation.frame.LatticeFrame;
 import io.venation.peer.PeerSummary;
 import io.venation.peer.ServeAgent;

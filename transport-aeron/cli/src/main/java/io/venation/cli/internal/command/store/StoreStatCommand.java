@@ -1,14 +1,14 @@
 package io.venation.cli.internal.command.store;
 
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.text.Amount;
-import io.venation.graph.FrameReference;
+import io.venation.cli.internal.text.Json;
 import io.venation.graph.NodeVisitor;
-import io.venation.graph.RootWalk;
+import io.venation.graph.internal.FrameReference;
+import io.venation.graph.internal.RootWalk;
 import io.venation.object.FrameFault;
 import io.venation.object.ReferenceKind;
-import io.venation.object.ReferenceVisitor;
+import io.venation.object.internal.ReferenceVisitor;
 import io.venation.receipt.Digest;
 import io.venation.store.LocalView;
 import io.venation.store.StoreStatistics;

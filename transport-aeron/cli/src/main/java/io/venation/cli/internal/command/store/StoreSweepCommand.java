@@ -1,15 +1,15 @@
 package io.venation.cli.internal.command.store;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Amount;
+import io.venation.cli.internal.text.Json;
 import io.venation.frame.LatticeFrame;
-import io.venation.graph.FrameReference;
 import io.venation.graph.NodeVisitor;
 import io.venation.graph.RootKind;
-import io.venation.graph.RootWalk;
+import io.venation.graph.internal.FrameReference;
+import io.venation.graph.internal.RootWalk;
 import io.venation.host.DistributedCAM;
 import io.venation.host.NodeDirectory;
 import io.venation.object.FrameFault;

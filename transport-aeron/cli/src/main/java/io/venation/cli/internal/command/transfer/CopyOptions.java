@@ -1,11 +1,11 @@
 package io.venation.cli.internal.command.transfer;
 
-import io.venation.cli.Console;
 import io.venation.cli.internal.option.SourceSelection;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.text.OmissionReport;
 import io.venation.transfer.DeleteOptions;
 import io.venation.transfer.SendOptions;
-import io.venation.transfer.TransferFeature;
+import io.venation.transfer.internal.TransferFeature;
 import java.util.EnumSet;
 import java.util.Set;
 import picocli.CommandLine.Model.CommandSpec;

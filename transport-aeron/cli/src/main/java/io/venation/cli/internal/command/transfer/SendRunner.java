@@ -1,7 +1,7 @@
 package io.venation.cli.internal.command.transfer;
 
 import io.venation.aeron.EmbeddedDriver;
-import io.venation.cli.Console;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Progress;
 import io.venation.cli.internal.process.Signals;
 import io.venation.transfer.DeleteOptions;

@@ -1,15 +1,15 @@
 package io.venation.cli.internal.command.transfer;
 
-import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
+import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Terminal;
-import io.venation.file.FileCommitter;
-import io.venation.file.FileTreeScan;
-import io.venation.file.FileTreeWalk;
 import io.venation.file.OmittedEntries;
-import io.venation.file.RawPath;
+import io.venation.file.internal.RawPath;
+import io.venation.file.internal.source.FileTreeScan;
+import io.venation.file.internal.source.FileTreeWalk;
+import io.venation.file.internal.target.FileCommitter;
 import io.venation.transfer.SendOptions;
-import io.venation.transfer.TransferFeature;
+import io.venation.transfer.internal.TransferFeature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

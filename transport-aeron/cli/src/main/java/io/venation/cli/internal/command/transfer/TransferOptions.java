@@ -1,8 +1,8 @@
 package io.venation.cli.internal.command.transfer;
 
-import io.venation.cli.CommandFailure;
 import io.venation.cli.internal.option.KernelName;
 import io.venation.cli.internal.option.SuiteName;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.R96Rule;

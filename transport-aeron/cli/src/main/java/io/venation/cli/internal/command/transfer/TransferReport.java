@@ -1,11 +1,11 @@
 package io.venation.cli.internal.command.transfer;
 
-import io.venation.cli.Console;
-import io.venation.cli.Json;
-import io.venation.cli.RawText;
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.RawText;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.text.Amount;
+import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.OmissionReport;
 import io.venation.cli.internal.text.OmissionReport.Entries;
 import io.venation.cli.internal.text.OmissionReport.Omissions;
@@ -13,8 +13,8 @@ import io.venation.cli.internal.text.PathText;
 import io.venation.file.OmittedEntries;
 import io.venation.receipt.Digest;
 import io.venation.transfer.TransferDetails;
-import io.venation.transfer.TransferFeature;
 import io.venation.transfer.TransferSummary;
+import io.venation.transfer.internal.TransferFeature;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.venation.cli.CommandRun;
-import io.venation.cli.RawText;
+import io.venation.cli.internal.process.RawText;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;

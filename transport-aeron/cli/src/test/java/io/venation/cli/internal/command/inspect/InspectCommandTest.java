@@ -7,14 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.CommandRun;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
 import io.venation.hashing.R96Rule;
-import io.venation.receipt.ReceiptChain;
-import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameSealer;
+import io.venation.receipt.internal.ReceiptChain;
+import io.venation.receipt.internal.ReceiptLayout;
+import io.venation.seal.internal.FrameSealer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

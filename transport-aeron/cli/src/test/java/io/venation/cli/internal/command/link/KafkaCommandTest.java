@@ -11,10 +11,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
-import io.venation.cli.CommandFailure;
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
 import io.venation.cli.Threaded;
+import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.text.StatusJson;
 import io.venation.metrics.Metric;
 import java.io.IOException;

@@ -14,7 +14,7 @@ import io.venation.cli.internal.text.StatusJson;
 import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
-import io.venation.journal.SegmentHeader;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.Watermark;
 import io.venation.metrics.Metric;
 import io.venation.receipt.Suite;

@@ -9,12 +9,12 @@ import io.venation.cli.CommandRun;
 import io.venation.cli.Polling;
 import io.venation.cli.internal.text.StatusJson;
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.ChainPosition;
-import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Gauge;
-import io.venation.journal.internal.Role;
+import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SiteRole;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.StreamStatus;
 import io.venation.metrics.Metric;
 import java.io.ByteArrayOutputStream;
@@ -86,7 +86,7 @@ final class LinkStatusTest {
     void shouldShowWhatACopyLacksAndWhatATakeOverGivesUp() throws IOException {
         site.write("write --lines", "a");
         try (JournalControl control = JournalControl.open(site.directory())) {
-            control.update(state -> state.apply(new Role.Follow()));
+            control.update(state -> state.apply(new SiteRole.Follow()));
             meet(control, "site-a").announce(5, 1_001, System.currentTimeMillis());
             meet(control, "site-c");
         }
@@ -108,7 +108,7 @@ final class LinkStatusTest {
     void shouldShowAnOriginalThatTakesNoWriter() throws IOException {
         site.write("write --lines", "a");
         try (JournalControl control = JournalControl.open(site.directory())) {
-            control.update(state -> state.apply(new Role.StopWriter("site-b")));
+            control.update(state -> state.apply(new SiteRole.StopWriter("site-b")));
             assertEquals("handing_over", site.status().get("role"));
             fence(control);
         }
@@ -117,13 +117,13 @@ final class LinkStatusTest {
     }
 
     static void fence(final JournalControl control) throws IOException {
-        control.update(state -> state.apply(new Role.Fence(state.lineage.with(state.epoch()
+        control.update(state -> state.apply(new SiteRole.Fence(state.lineage.with(state.epoch()
                 .next(
                         UUID.randomUUID(),
                         new ChainPosition(
                                 control.durable(), control.durablePosition().chainHead()),
                         1,
-                        Epoch.Cause.TAKE_OVER)))));
+                        StreamEpoch.Cause.TAKE_OVER)))));
     }
 
     @Test

@@ -10,7 +10,7 @@ import io.venation.cli.CommandRun;
 import io.venation.cli.internal.text.StatusJson;
 import io.venation.cli.internal.text.TopScreen;
 import io.venation.journal.JournalControl;
-import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.link.Acknowledgement;
 import io.venation.metrics.Metric;
 import java.io.IOException;

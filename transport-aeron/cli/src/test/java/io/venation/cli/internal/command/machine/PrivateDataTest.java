@@ -11,7 +11,7 @@ import io.venation.cli.Forked;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeDirectory;
 import io.venation.host.VenationNode;
-import io.venation.tuning.Finding;
+import io.venation.tuning.internal.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

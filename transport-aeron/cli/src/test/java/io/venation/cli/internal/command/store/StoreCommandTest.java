@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.CommandRun;
-import io.venation.cli.Console;
 import io.venation.cli.StoredMaps;
+import io.venation.cli.internal.process.Console;
 import io.venation.file.FileTreeException;
-import io.venation.file.SourcePaths;
+import io.venation.file.internal.source.SourcePaths;
 import io.venation.object.ReferenceKind;
 import io.venation.receipt.Digest;
 import io.venation.transfer.TestTree;

@@ -10,7 +10,7 @@ import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
 import io.venation.cli.TestNode;
 import io.venation.cli.Threaded;
-import io.venation.file.FileState;
+import io.venation.file.internal.FileState;
 import io.venation.transfer.TreeComparison;
 import java.io.IOException;
 import java.lang.foreign.Arena;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
-import io.venation.file.FileState;
+import io.venation.file.internal.FileState;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

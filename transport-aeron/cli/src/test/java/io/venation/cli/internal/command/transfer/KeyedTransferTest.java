@@ -12,7 +12,7 @@ import io.venation.cli.StoreFrames;
 import io.venation.cli.TestNode;
 import io.venation.cli.Threaded;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.journal.JournalControl;
 import io.venation.security.Relay;
 import java.io.RandomAccessFile;

@@ -1,0 +1,2 @@
+/** Builds Merkle trees and their proofs. */
+package io.venation.merkle.internal;

@@ -1,0 +1,2 @@
+/** A ring of frames between two threads. */
+package io.venation.ring.internal;

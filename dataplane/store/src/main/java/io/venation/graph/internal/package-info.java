@@ -1,0 +1,2 @@
+/** Walks over the frames that are reachable from a root. */
+package io.venation.graph.internal;

@@ -1,0 +1,2 @@
+/** The layout and the rules of the nodes of an ordered map. */
+package io.venation.tree.internal;

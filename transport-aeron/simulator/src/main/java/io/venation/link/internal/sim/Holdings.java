@@ -1,0 +1,202 @@
+package io.venation.link.internal.sim;
+
+import io.venation.journal.internal.JournalFork;
+import io.venation.journal.internal.SiteState;
+import io.venation.link.internal.sim.Messages.Message;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** What the audit knows about the journal of one site. It reads the messages from the disk, without the code under test. */
+final class Holdings {
+    private static final String SEGMENT_PREFIX = Host.DIRECTORY + "/frames-";
+    private static final String GAP_PREFIX = Host.DIRECTORY + "/gap-";
+
+    /** The ids of all messages that were ever durable here. */
+    final BitSet everDurable = new BitSet();
+
+    final ReaderProgram.Memory consumer = new ReaderProgram.Memory(false);
+
+    /** The stored state, and its reign. Both are null without a journal. */
+    SiteState state;
+
+    Reign reign;
+
+    /** The reign that a loss of power would leave, or null. */
+    Reign durableReign;
+
+    boolean isDamaged;
+
+    /** Whether it has got a segment from an earlier reign. Only an original can show that those frames are wrong. */
+    boolean hasStaleSegment;
+
+    /** Whether its last source is a read-only site, or is behind one. */
+    boolean isRelayed;
+
+    /** The ids that it has reported to any other source. Only they may return to the original without a proof. */
+    final BitSet unrelayed = new BitSet();
+
+    /** The reign of the writers here, since the site got a copy of the original's directory. Otherwise null. */
+    Reign twinReign;
+
+    /** How often the whole directory was replaced. */
+    int replacementCount;
+
+    /** The first kept frame when the retention began to wait. */
+    long heldFrom;
+
+    /** Until this time, a running writer may not have repaired the control file. */
+    long hiddenUntilMs;
+
+    /** A write into zeroed space leaves the length as it is. */
+    private record Scan(long length, long forceCount) {}
+
+    private final Host host;
+    private final LinkWorld world;
+    private final Messages messages;
+    private final Set<String> gaps = new HashSet<>();
+
+    /** The ids and the lengths of the segments that were read since the last {@link #rescan}. */
+    final BitSet present = new BitSet();
+
+    private final Map<String, Scan> scanned = new HashMap<>();
+
+    /** The site has shown that the messages before this number are durable. */
+    private long count;
+
+    private long generation;
+
+    Holdings(final Host host, final LinkWorld world) {
+        this.host = host;
+        this.world = world;
+        messages = world.messages;
+    }
+
+    static boolean isSegment(final String file) {
+        return file.startsWith(SEGMENT_PREFIX);
+    }
+
+    static boolean isPending(final String file) {
+        return file.startsWith(Host.DIRECTORY + "/pending-");
+    }
+
+    static long firstSequence(final String segment) {
+        return Long.parseLong(segment.substring(SEGMENT_PREFIX.length()));
+    }
+
+    /** Reads the durable content of the segments that have changed. */
+    void scan() {
+        for (final String file : host.disk.files(Host.DIRECTORY)) {
+            if ((isSegment(file) || isPending(file))
+                    && !new Scan(host.disk.length(file), host.disk.forceCount(file)).equals(scanned.get(file))) {
+                final byte[] content = host.disk.readDurable(file);
+                if (content != null) {
+                    messages.find(content, present);
+                    scanned.put(file, new Scan(content.length, host.disk.forceCount(file)));
+                }
+            } else if (file.startsWith(GAP_PREFIX) && gaps.add(file)) {
+                world.siteAudit.onGap(host, Long.parseLong(file.substring(GAP_PREFIX.length())));
+            }
+        }
+        everDurable.or(present);
+    }
+
+    /** Reads all segments, because frames can have been replaced. */
+    void rescan() {
+        scanned.clear();
+        present.clear();
+        scan();
+    }
+
+    /** Notes that the site has reported the frames before a sequence as durable. */
+    void onReport(final long frameEnd) {
+        for (int id = present.length() - 1; id >= 0; id = present.previousSetBit(id - 1)) {
+            if (messages.get(id).frameEnd <= frameEnd) {
+                onDurable(messages.get(id));
+                return;
+            }
+        }
+    }
+
+    void onDurable(final Message message) {
+        count = Math.max(count, message.number + 1);
+    }
+
+    /** Lowers the known end to the forks that the site has recorded since the last call. */
+    void passForks() {
+        try {
+            final long known = generation;
+            generation = 0; // a loss of power can remove a fork
+            for (final JournalFork fork : JournalFork.list(host.directory())) {
+                generation = fork.generation();
+                count = generation > known ? Math.min(count, fork.messageNumber()) : count;
+                if (generation > known && (isDamaged || world.siteAudit.hasTwinMessage(host))) {
+                    // Wrong frames need a rewind within an epoch, and the shared consumer must read their replacements.
+                    world.consumerAudit.beforeCommit(host, fork.messageNumber());
+                }
+            }
+        } catch (final IOException _) {
+            // a fork that cannot be read excuses nothing
+        }
+    }
+
+    /** Returns whether a stream that ends before a number is shorter than this site has been, without a recorded fork. */
+    boolean exceeds(final long end) {
+        if (end < count) {
+            passForks();
+        }
+        return end < count && !(reign != null && reign.isRolledBack && reign.host.equals(host));
+    }
+
+    boolean isOriginal() {
+        return state != null && state.isWritable();
+    }
+
+    boolean isTwin() {
+        return twinReign != null
+                && twinReign.parent.equals(reign)
+                && !state.role().isCopy();
+    }
+
+    /** Returns whether a frame is in a kept segment that is not the last one. */
+    boolean keeps(final long sequence) {
+        final List<String> files = host.disk.files(Host.DIRECTORY);
+        final TreeSet<Long> starts = files.stream()
+                .filter(Holdings::isSegment)
+                .map(Holdings::firstSequence)
+                .collect(Collectors.toCollection(TreeSet::new));
+        final Long start = starts.floor(sequence);
+        return sequence >= state.first
+                && start != null
+                && starts.higher(sequence) != null
+                && files.stream()
+                        .filter(file -> file.startsWith(GAP_PREFIX))
+                        .mapToLong(file -> Long.parseLong(file.substring(GAP_PREFIX.length())))
+                        .noneMatch(gap -> gap >= start && gap <= sequence);
+    }
+
+    /** Returns the end of the frames with the messages that are durable here. */
+    long frameEnd() {
+        scan();
+        return present.isEmpty() ? 0 : messages.get(present.length() - 1).frameEnd;
+    }
+
+    long count() {
+        return count;
+    }
+
+    /** Expects nothing of the former content. */
+    void forget() {
+        world.consumerAudit.forget(host);
+        replacementCount++;
+        count = 0;
+        generation = 0;
+        durableReign = null;
+    }
+}

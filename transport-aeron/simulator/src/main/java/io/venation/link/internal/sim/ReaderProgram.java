@@ -1,0 +1,240 @@
+package io.venation.link.internal.sim;
+
+import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.Watermark;
+import io.venation.link.GapNote;
+import io.venation.link.LinkConsumer;
+import io.venation.link.LinkMessageReader;
+import io.venation.link.internal.sim.Messages.Message;
+import io.venation.message.MessageHeader;
+import io.venation.message.MessageLimits;
+import io.venation.store.StoreException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.agrona.DirectBuffer;
+
+/** An application that reads messages, and checks that it misses none without an error. */
+final class ReaderProgram extends Program {
+    static final String CONSUMER = "app";
+
+    private static final MessageLimits LIMITS = MessageLimits.of(WriterProgram.LONGEST);
+
+    /** What an application remembers. That of a consumer outlasts its processes. */
+    static final class Memory {
+        final BitSet received = new BitSet();
+
+        /** The ids after which it has continued with a warning. A fork can replace the messages that follow them. */
+        private final BitSet skipped = new BitSet();
+
+        /** Whether it has been told that it misses messages before the next one. */
+        private boolean isWarned;
+
+        boolean hasSkipped;
+        private final boolean isShared;
+
+        Memory(final boolean isShared) {
+            this.isShared = isShared;
+        }
+
+        /** Continues where the consumer of a copied directory was. */
+        void inherit(final Memory other) {
+            received.or(other.received);
+            skipped.or(other.skipped);
+            isWarned = other.isWarned;
+            hasSkipped = other.hasSkipped;
+        }
+    }
+
+    final Memory memory;
+
+    private final boolean isConsumer;
+
+    private LinkConsumer consumer;
+    private LinkMessageReader reader;
+    private Message last;
+
+    /** The notes since the last message. */
+    private final List<GapNote> notes = new ArrayList<>();
+
+    /** Whether the reader has skipped an error since the last message. */
+    private boolean isAfterError;
+
+    private int obstacleCount;
+    private boolean isAtEnd;
+
+    /** Creates a consumer if the memory of its earlier processes is given, otherwise a reader. */
+    ReaderProgram(final LinkWorld world, final Host host, final Memory consumed) {
+        super(world, host, consumed == null ? "reader" : consumed.isShared ? "shared consumer" : "consumer");
+        isConsumer = consumed != null;
+        memory = isConsumer ? consumed : new Memory(false);
+    }
+
+    @Override
+    void open() throws IOException {
+        if (isConsumer) {
+            consumer = own(LinkConsumer.open(directory, memory.isShared ? "shared" : CONSUMER));
+            memory.isWarned |= consumer.position() < 0 && mayStartLate();
+            try {
+                if (memory.isShared) {
+                    if (consumer.position() < 0) {
+                        world.consumerAudit.onCreation(host);
+                    }
+                    consumer.share();
+                    if (!mount.isKilled()) {
+                        world.consumerAudit.onStart(host, consumer.position());
+                    }
+                }
+                reader = consumer.messages(LIMITS);
+            } catch (final StoreException e) {
+                if (e.getMessage().contains("--to NUMBER")) {
+                    consumer.moveTo(0);
+                }
+                throw e;
+            }
+        } else {
+            reader = own(LinkMessageReader.open(directory, LIMITS));
+            memory.isWarned = mayStartLate();
+        }
+        reader.onGap(this::onGap);
+        if (!world.producers.isEmpty()) {
+            reader.control().set(Gauge.WANTS_WATERMARK, 1);
+        }
+    }
+
+    /** A new reader begins at the first kept message. */
+    private boolean mayStartLate() {
+        return world.has(LinkFault.RETENTION) || world.audit.hasGap;
+    }
+
+    @Override
+    int turn() throws IOException {
+        final int count = poll();
+        isAtEnd = count == 0;
+        if (isAtEnd && reader.control().recoverHidden(directory)) { // the reader does that once in a real second
+            isAtEnd = false;
+            return 1;
+        }
+        final Holdings site = host.holdings;
+        if (count < 0) {
+            final long stuck = reader.next();
+            isAtEnd = reader.skip() == stuck && ++obstacleCount > 1;
+            log((count == LinkMessageReader.DAMAGED ? "damaged: " : "not kept: ") + stuck + " to " + reader.next());
+            memory.isWarned = true;
+            memory.hasSkipped = true;
+            isAfterError = true;
+            return isAtEnd ? -1 : 1;
+        }
+        if (count == 0
+                && (last != null || !memory.isWarned)
+                && obstacleCount == 0
+                && !mount.isKilled()
+                && world.nowMs() >= site.hiddenUntilMs
+                && site.exceeds(reader.next())
+                && !keepsNoFrame()) {
+            world.fail(this + " ends at " + reader.next() + " of " + site.count() + " messages, without an error");
+        }
+        if (isConsumer && count > 0 && world.chance(world.isOperated ? 70 : 30)) {
+            commit();
+        }
+        return count;
+    }
+
+    private void commit() throws IOException {
+        if (memory.isShared) {
+            world.consumerAudit.beforeCommit(host, reader.next());
+        }
+        consumer.commit();
+        if (memory.isShared && !mount.isKilled() && last != null && consumer.position() == last.number + 1) {
+            world.consumerAudit.onCommitted(host, last);
+        }
+    }
+
+    /** After retention and a rewind, only the next frame can show the reader which messages are deleted. */
+    private boolean keepsNoFrame() {
+        final long first = reader.control().first();
+        return first > 0
+                && first == reader.control().durable()
+                && reader.control().generation() > 0;
+    }
+
+    /** After a rollback, a repair can join two histories. The reader reports that, and the application continues at the end. */
+    private int poll() throws IOException {
+        try {
+            return reader.poll(this::onMessage, 1 + world.random.nextInt(100));
+        } catch (final StoreException e) {
+            if (!world.roles.isRolledBack() || !e.getMessage().contains("does not continue the messages")) {
+                throw e;
+            }
+            reader.seek(Math.max(reader.next() + 1, reader.end() - 1));
+            memory.isWarned = true;
+            memory.hasSkipped = true;
+            isAfterError = true;
+            return 1;
+        }
+    }
+
+    private void onGap(final GapNote note) {
+        if (note.isCertain() && world.messages.notes.getOrDefault(note.text(), -1L) != note.number()) {
+            world.fail(this + " receives a note that no writer has offered there: " + note);
+        }
+        notes.add(note);
+    }
+
+    /** A possible gap stands for a note that the site has lost. */
+    private void checkNote(final Message message) {
+        if (message.note != null
+                && !isAfterError
+                && notes.stream()
+                        .noneMatch(note -> note.number() == message.number
+                                && (!note.isCertain() || note.text().equals(message.note)))) {
+            world.fail(this + " receives " + message + " without its " + message.note);
+        }
+        notes.clear();
+        isAfterError = false;
+    }
+
+    private void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header) {
+        final Message message = world.messages.identify(buffer, offset, length);
+        if (message == null || message.number != header.number()) {
+            world.fail(this + " receives other data as number " + header.number() + ": " + message);
+            return;
+        }
+        final boolean isSuccessor = (last == null || memory.isShared)
+                ? message.previous == null
+                        || memory.received.get(message.id)
+                        || memory.received.get(message.previous.id)
+                        || memory.skipped.get(message.previous.id)
+                : last.equals(message.previous);
+        // Another site can continue a shared consumer at any position.
+        final boolean maySkip = memory.isWarned || (memory.isShared && (memory.hasSkipped || mayStartLate()));
+        if (!isSuccessor && !maySkip && !world.roles.isRolledBack() && !host.holdings.hasStaleSegment) {
+            world.fail(this + " receives " + message + " without its predecessor, after " + last);
+        }
+        if (memory.isShared) {
+            world.consumerAudit.onMessage(host, message, maySkip);
+        }
+        if (memory.isWarned && message.previous != null) {
+            memory.skipped.set(message.previous.id);
+        }
+        checkNote(message);
+        if (!world.producers.isEmpty() && header.receipt().sequence() < Watermark.of(reader.control())) {
+            world.audit.onBelowWatermark(host, message);
+        }
+        world.audit.expose(message);
+        memory.received.set(message.id);
+        last = message;
+        memory.isWarned = false;
+        obstacleCount = 0;
+    }
+
+    /** Reads until the end or an error, and ends the process. */
+    void readAll() {
+        start();
+        while (!isEnded() && !isAtEnd) {
+            step();
+        }
+        stop();
+    }
+}

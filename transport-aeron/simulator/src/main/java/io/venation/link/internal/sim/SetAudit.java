@@ -1,0 +1,137 @@
+package io.venation.link.internal.sim;
+
+import io.venation.journal.JournalControl;
+import io.venation.journal.internal.JournalGap;
+import io.venation.journal.internal.StreamEpoch;
+import io.venation.link.internal.arbiter.ArbiterRecord.Row;
+import io.venation.link.internal.peer.OwnSite;
+import io.venation.link.internal.sim.Messages.Message;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/** Checks that each member of the recorded set has each message that was acknowledged as in-sync, and that none is ever lost. */
+final class SetAudit {
+    private final LinkWorld world;
+    private final Map<Long, Host> owners = new HashMap<>();
+    private final List<Message> acknowledged = new ArrayList<>();
+
+    /** Of the last row, or null. */
+    private Host original;
+
+    /** The highest first frame that a recorded original has had. */
+    private long deletedEnd;
+
+    /** Whether the operator has overruled the arbiter. */
+    boolean isWaived;
+
+    SetAudit(final LinkWorld world) {
+        this.world = world;
+    }
+
+    /** Returns the site that has, or has had, a directory; null if the audit has never seen it. */
+    private Host ownerOf(final long tag) {
+        if (!owners.containsKey(tag)) {
+            for (final Host host : world.machines) {
+                try (JournalControl control = JournalControl.open(host.directory())) {
+                    owners.put(new OwnSite(host.directory(), control).facts().tag(), host);
+                } catch (final IOException _) {
+                    // it has no journal
+                }
+            }
+        }
+        return owners.get(tag);
+    }
+
+    String describe(final long tag) {
+        return String.valueOf(ownerOf(tag));
+    }
+
+    /** A new writer also counts the messages of earlier ones, which have had their own levels. */
+    void onAcknowledged(final Message message) {
+        acknowledged.add(message);
+        final Row row = world.arbiter.row();
+        if (row != null) {
+            check(row, message);
+        } else if (!world.arbiter.hasLostRecord()) {
+            fail(message + " is acknowledged as in-sync, but the arbiter has no record");
+        }
+    }
+
+    void onRow(final Row row) {
+        noteDeletions();
+        final Host next = ownerOf(row.original());
+        if (next != null
+                && next.holdings.state != null
+                && next.holdings.state.epoch().id().equals(row.epochId())
+                && next.holdings.state.epoch().cause() == StreamEpoch.Cause.SWITCHOVER) {
+            original = next; // the operator can choose a site that keeps less, or has a gap
+            try {
+                JournalGap.list(next.directory()).forEach(gap -> deletedEnd = Math.max(deletedEnd, gap.end()));
+            } catch (final IOException _) {
+                // a gap that cannot be read excuses nothing
+            }
+        }
+        acknowledged.forEach(message -> check(row, message));
+        original = next;
+        world.groupAudit.checkMembers();
+    }
+
+    /** Returns the sites of the recorded set, unless the operator has overruled it. */
+    List<Host> members() {
+        final Row row = world.arbiter == null || isWaived ? null : world.arbiter.row();
+        return row == null
+                ? List.of()
+                : row.members().stream()
+                        .map(this::ownerOf)
+                        .filter(Objects::nonNull)
+                        .toList();
+    }
+
+    private void check(final Row row, final Message message) {
+        for (final long tag : row.members()) {
+            final Host member = ownerOf(tag);
+            if (member != null && !member.holdings.everDurable.get(message.id)) {
+                member.holdings.rescan();
+                if (!member.holdings.everDurable.get(message.id) && isKept(message)) {
+                    fail(message + " is acknowledged as in-sync, but the member " + member + " has never had it");
+                }
+            }
+        }
+    }
+
+    /** A member needs only what the original keeps. A message can begin in a segment that is deleted. */
+    private boolean isKept(final Message message) {
+        noteDeletions();
+        return deletedEnd == 0 || message.frameEnd > deletedEnd + Host.SEGMENT_FRAMES;
+    }
+
+    private void noteDeletions() {
+        if (original != null && original.holdings.state != null) {
+            deletedEnd = Math.max(deletedEnd, original.holdings.state.first);
+        }
+    }
+
+    boolean isRecorded(final StreamEpoch epoch) {
+        final Row row = world.arbiter == null ? null : world.arbiter.row();
+        return row != null && row.epochId().equals(epoch.id());
+    }
+
+    /** Checks the stream of the last original. */
+    void requireAll(final Set<Message> stream) {
+        acknowledged.stream()
+                .filter(message -> !stream.contains(message) && !world.has(LinkFault.DAMAGE))
+                .findFirst()
+                .ifPresent(message -> fail(message + " was acknowledged as in-sync, and is lost"));
+    }
+
+    private void fail(final String problem) {
+        if (!isWaived && !world.audit.hasGap && !world.roles.isRolledBack()) {
+            world.fail(problem);
+        }
+    }
+}

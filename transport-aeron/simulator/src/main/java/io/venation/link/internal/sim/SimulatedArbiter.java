@@ -1,0 +1,179 @@
+package io.venation.link.internal.sim;
+
+import io.venation.link.internal.arbiter.Arbiter;
+import io.venation.link.internal.arbiter.ArbiterRecord;
+import io.venation.link.internal.arbiter.ArbiterRecord.Row;
+import io.venation.link.internal.site.Arbitration;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Replaces etcd. Requests and answers can be late or lost, and a request can land after its process has ended. */
+final class SimulatedArbiter {
+    private static final int LATE_MS = 4_000;
+
+    private final LinkWorld world;
+    private final NavigableMap<Long, List<Runnable>> agenda = new TreeMap<>();
+
+    /** By site: until when it cannot reach the arbiter. */
+    private final Map<Host, Long> cutUntilMs = new HashMap<>();
+
+    /** By site: until when its requests are lost. */
+    private final Map<Host, Long> mutedUntilMs = new HashMap<>();
+
+    /** By site: a request that lands after its next read. */
+    private final Map<Host, Supplier<byte[]>> held = new HashMap<>();
+
+    private final int minimum;
+    private final int faultPercent;
+    private byte[] value = {};
+    private long faultMs;
+    private boolean isHealed;
+    private boolean hasLostRecord;
+
+    SimulatedArbiter(final LinkWorld world) {
+        this.world = world;
+        minimum = world.chance(15) ? 2 : 1;
+        faultPercent = world.chance(50) ? 0 : 1 + world.random.nextInt(15);
+        faultMs = world.soon(4_000);
+    }
+
+    Arbitration.Settings settingsFor(final Program program) {
+        final Arbiter client = new Arbiter() {
+            @Override
+            public CompletableFuture<byte[]> read() {
+                return send(program, () -> readAndLand(program.host));
+            }
+
+            @Override
+            public CompletableFuture<byte[]> compareAndSet(final byte[] expected, final byte[] next) {
+                final Supplier<byte[]> request = () -> Arrays.equals(expected, value) ? set(program.host, next) : value;
+                if (!isHealed && !program.mount.isKilled() && changesSet(next) && world.chance(2 * faultPercent)) {
+                    held.put(program.host, request);
+                    if (world.chance(50)) {
+                        program.mount.killAfter(1);
+                    }
+                    return new CompletableFuture<>();
+                }
+                return send(program, request);
+            }
+        };
+        return new Arbitration.Settings(client, 1, minimum, TimeUnit.SECONDS.toNanos(2));
+    }
+
+    private boolean changesSet(final byte[] next) {
+        final Row wanted = rowOf(next);
+        return row() != null && wanted != null && !row().members().equals(wanted.members());
+    }
+
+    /** The worst time for a late request is just after a read that shows no trace of it. */
+    private byte[] readAndLand(final Host host) {
+        final byte[] before = value;
+        final Supplier<byte[]> late = held.remove(host);
+        if (late != null) {
+            world.trace("a late request of " + host + " arrives");
+            final byte[] _ = late.get();
+            mutedUntilMs.put(host, world.soon(1_000));
+        }
+        return before;
+    }
+
+    private CompletableFuture<byte[]> send(final Program program, final Supplier<byte[]> request) {
+        final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        if (!program.mount.isKilled() && world.nowMs() >= mutedUntilMs.getOrDefault(program.host, 0L)) {
+            travel(program.host, () -> {
+                final byte[] result = request.get();
+                travel(program.host, () -> answer.complete(result));
+            });
+        }
+        return answer;
+    }
+
+    private void travel(final Host host, final Runnable arrival) {
+        final long cutMs = cutUntilMs.getOrDefault(host, 0L) - world.nowMs();
+        final boolean isFaulty = cutMs > 0 || (!isHealed && world.chance(faultPercent));
+        if (!isFaulty || world.chance(60)) {
+            agenda.computeIfAbsent(world.soon(isFaulty ? LATE_MS : 10) + Math.max(0, cutMs), _ -> new ArrayList<>())
+                    .add(arrival);
+        }
+    }
+
+    private byte[] set(final Host host, final byte[] next) {
+        final Row before = row();
+        value = next;
+        final Row row = row();
+        if (row != null && (before == null || before.generation() != row.generation())) {
+            world.trace(host + " records "
+                    + row.members().stream().map(world.setAudit::describe).toList() + " at frame " + row.position());
+            world.setAudit.onRow(row);
+        }
+        return next;
+    }
+
+    /** Returns the true row of the stream, or null. */
+    Row row() {
+        return rowOf(value);
+    }
+
+    private static Row rowOf(final byte[] bytes) {
+        try {
+            return ArbiterRecord.decode(bytes).rows().get(Host.STREAM);
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void step() {
+        while (!agenda.isEmpty() && agenda.firstKey() <= world.nowMs()) {
+            agenda.pollFirstEntry().getValue().forEach(Runnable::run);
+        }
+        if (!isHealed && world.nowMs() >= faultMs) {
+            faultMs = world.soon(4_000);
+            causeFault(world.any(world.hosts), world.soon(4_000));
+            if (world.has(LinkFault.LOST_RECORD) && world.chance(25)) {
+                world.trace("the arbiter loses its record");
+                value = new byte[0];
+                hasLostRecord = true;
+            }
+        }
+    }
+
+    private void causeFault(final Host host, final long endMs) {
+        final int kind = world.random.nextInt(4);
+        if (kind == 0) {
+            world.trace(host + " is down until " + endMs);
+            host.downUntilMs = endMs;
+            host.running(ServiceProgram.class).forEach(world.chance(70) ? Program::kill : Program::stop);
+            return;
+        }
+        if (kind != 1) {
+            world.trace(host + " is cut from the arbiter until " + endMs);
+            cutUntilMs.put(host, endMs);
+        }
+        if (kind != 2) {
+            world.trace(host + " is cut from its peers until " + endMs);
+            for (final Host other : world.peers(host)) {
+                world.network.cut(host, other, endMs);
+                world.network.cut(other, host, world.chance(80) ? endMs : 0);
+            }
+        }
+    }
+
+    boolean hasLostRecord() {
+        return hasLostRecord;
+    }
+
+    void heal() {
+        isHealed = true;
+        cutUntilMs.clear();
+    }
+}

@@ -1,0 +1,2 @@
+/** The scenario of a ledger with Byzantine members. */
+package io.venation.sim.internal.consensus;

@@ -1,0 +1,2 @@
+/** The scenario of guests with proofs of work. */
+package io.venation.sim.internal.guest;

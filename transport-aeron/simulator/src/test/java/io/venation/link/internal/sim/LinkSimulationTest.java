@@ -1,0 +1,362 @@
+package io.venation.link.internal.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.Watermark;
+import io.venation.link.internal.read.MessageSearch;
+import java.lang.classfile.CodeBuilder;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
+import java.lang.constant.MethodTypeDesc;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.stream.Gatherers;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs simulated links, and shows that the audit finds faults that the release a1c51b39 has. */
+final class LinkSimulationTest {
+    private static final int SEED_COUNT = Integer.getInteger("venation.link.seeds", 200);
+    private static final int QUICK_SEED_COUNT = Math.min(10, SEED_COUNT);
+    private static final int REPEAT_INTERVAL = 20;
+    private static final Set<LinkFault> WITH_FIXED_SITES = EnumSet.range(LinkFault.KILLS, LinkFault.ROLLBACK);
+
+    private static LinkSimulation.Result run(final long seed) {
+        return LinkSimulation.run(seed, EnumSet.allOf(LinkFault.class), null);
+    }
+
+    @Test
+    void shouldKeepGuaranteesAndRepeatRuns() {
+        runAll(LongStream.range(0, QUICK_SEED_COUNT));
+    }
+
+    /** The last report of the new original is from before its take-over, and its connection has not timed out yet. */
+    @Test
+    void shouldNotRewriteALostRecordOnOldReports() {
+        assertNull(run(9_683).failure());
+    }
+
+    /** The copy has begun at a relay that keeps less, and the original invites it before its first confirmation. */
+    @Test
+    void shouldNotRecordAMemberThatLacksOldFrames() {
+        assertNull(run(11_486).failure());
+    }
+
+    /** The headers of the control file and of all segments are damaged, so nothing shows the format. */
+    @ParameterizedTest
+    @ValueSource(longs = {950_105_000_004_285L, 950_105_000_004_932L})
+    void shouldNotForgetProducersAfterDamageOfAllHeaders(final long seed) {
+        assertNull(run(seed).failure());
+    }
+
+    @Test
+    void shouldMoveAListThatArrivesDuringAPromotion() {
+        assertNull(run(950_105_000_004_926L).failure());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {951_105_000_002_158L, 951_105_000_004_768L})
+    void shouldFinishAnEarlierPromotionAfterARefusalOfTheList(final long seed) {
+        assertNull(run(seed).failure());
+    }
+
+    @Test
+    void shouldRepairATruncatedControlFileWhenTheDiskHasSpaceAgain() {
+        assertNull(run(950_105_000_003_081L).failure());
+    }
+
+    @Test
+    void shouldFinishTheFirstCommitOfAGroupAfterAKill() {
+        assertNull(run(18_637).failure());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepGuaranteesWithFurtherSeeds() {
+        runAll(LongStream.range(QUICK_SEED_COUNT, SEED_COUNT));
+    }
+
+    /**
+     * In the first run, two sites join the in-sync set at once, and their random tags must not choose which of them leaves it. In the second,
+     * a process restarts after a group's commit, and the garbage collector must not choose whether it checks the positions again.
+     */
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(longs = {840, 17_760})
+    void shouldRepeatRareRuns(final long seed) {
+        assertEquals(
+                1, LongStream.range(0, 6).mapToObj(_ -> run(seed)).distinct().count());
+    }
+
+    private static void runAll(final LongStream seeds) {
+        seeds.boxed()
+                .gather(Gatherers.mapConcurrent(
+                        4 * Runtime.getRuntime().availableProcessors(), LinkSimulationTest::run))
+                .forEach(result -> {
+                    assertNull(
+                            result.failure(),
+                            () -> LinkSimulation.reduce(result).toString());
+                    if (result.seed() % REPEAT_INTERVAL == 0) {
+                        assertEquals(result, run(result.seed()), "the run does not repeat");
+                    }
+                });
+    }
+
+    /** Each of these seeds has found a fault. A change of the simulator's random choices turns them into ordinary runs. */
+    @ParameterizedTest
+    @ValueSource(
+            longs = {
+                3_037,
+                4_610,
+                6_755,
+                6_954,
+                7_183,
+                7_900,
+                8_398,
+                9_520,
+                11_269,
+                11_272,
+                11_879,
+                13_439,
+                16_635,
+                19_464,
+                19_519,
+                5_774_864_811_150_127_269L,
+                2_570_700_168_942_747_586L
+            })
+    void shouldKeepGuaranteesInRareRuns(final long seed) {
+        assertNull(LinkSimulation.run(seed, WITH_FIXED_SITES, null).failure());
+    }
+
+    /** The same for runs in which the operator also changes the sites. */
+    @ParameterizedTest
+    @ValueSource(
+            longs = {
+                100_376,
+                110_664,
+                121_263,
+                130_219,
+                130_618,
+                131_017,
+                131_421,
+                152_326,
+                9_100_001_387L,
+                9_100_005_281L,
+                9_200_002_877L,
+                82_093_210_982_000_992L,
+                82_093_210_982_002_924L,
+                82_093_210_982_004_597L,
+                466_806_260_388_002_005L,
+                466_806_260_388_005_432L,
+                610_342_896_708_001_542L,
+                610_342_896_708_005_122L,
+                610_342_896_708_006_773L,
+                610_342_896_708_006_886L,
+                610_342_896_708_009_010L,
+                610_342_896_708_009_564L
+            })
+    void shouldKeepGuaranteesInRareRunsWithAllFaults(final long seed) {
+        assertNull(LinkSimulation.run(seed, EnumSet.range(LinkFault.KILLS, LinkFault.OUTAGES), null)
+                .failure());
+    }
+
+    /** A request to take over lands after its site has become the original in a switchover, and a gap begins during a peer's rewind. */
+    @ParameterizedTest
+    @ValueSource(longs = {933_000_000_009_649L, 933_000_000_014_495L, 935_000_000_008_100L})
+    void shouldKeepGuaranteesInRareRunsWithAnArbiter(final long seed) {
+        assertNull(LinkSimulation.run(seed, EnumSet.range(LinkFault.KILLS, LinkFault.ARBITER), null)
+                .failure());
+    }
+
+    /** A clone heals from the other original, a header after a gap or the first frame is damaged, two sites create one stream, and two lists conflict. */
+    @ParameterizedTest
+    @ValueSource(longs = {933_000_000_016_336L, 936_000_000_000_399L, 936_000_000_003_635L, 1_418, 1_647, 1_993, 3_771})
+    void shouldKeepGuaranteesInRareRunsWithSeveralStreams(final long seed) {
+        assertNull(LinkSimulation.run(seed, EnumSet.range(LinkFault.KILLS, LinkFault.LOST_RECORD), null)
+                .failure());
+    }
+
+    /**
+     * A site that is no member gets the offsets of groups in a switchover, two former owners create one stream, the last segment is old,
+     * a copied directory has a frame whose force had failed, {@code link create} copies a stream that the arbiter has not recorded, and a
+     * site with another history offers frames for a repair that has no proof.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {938_000_000_002_100L, 939_000_000_005_191L, 939_000_000_004_964L, 3_658, 4_935, 8_182})
+    void shouldKeepGuaranteesInRareRunsWithGroups(final long seed) {
+        assertNull(LinkSimulation.run(seed, EnumSet.range(LinkFault.KILLS, LinkFault.GROUPS), null)
+                .failure());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFindFirstCommitThatWaitsForNoSite() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.link.internal.wire.PositionChecks",
+                        "isConfirmed(",
+                        code -> code.iconst_1().ireturn())
+                .assertFound(0, "is durable only at", LinkFault.GROUPS);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFindBatchThatOvertakesARefusedOne() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.link.internal.batch.RefusedBatch",
+                        "before(",
+                        code -> code.aconst_null().areturn())
+                .assertFound(21, "must be repeated", LinkFault.FULL_DISK);
+    }
+
+    @Test
+    void shouldFindUncheckedPositionOfSite() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.journal.internal.PeerStatus",
+                        "proof(",
+                        code -> code.lconst_0().lreturn())
+                .assertFound(53, "is acknowledged with replicated=");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFindControlFileThatHidesMessages() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.journal.FrameJournal",
+                        "recover(Ljava/nio/file/Path;",
+                        code -> code.iconst_1().ireturn())
+                .assertFound(118, "without an error");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFindSinkThatReturnsToOldOriginal() throws ReflectiveOperationException {
+        final ClassDesc relation = ClassDesc.of(Lineage.Relation.class.getName());
+        new PlantedBug(
+                        "io.venation.link.internal.sink.Failback",
+                        "relation(",
+                        code -> code.getstatic(relation, "NEWER", relation).areturn())
+                .assertFound(137, "goes back");
+    }
+
+    @Test
+    void shouldFindJournalThatIgnoresItsLostEnd() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.journal.JournalControl",
+                        "expectedEnd(",
+                        code -> code.lconst_0().lreturn())
+                .assertFound(71, "without a");
+    }
+
+    @Test
+    void shouldFindReaderThatStartsAfterItsNote() throws ReflectiveOperationException {
+        final String search = MessageSearch.class.getName();
+        new PlantedBug(
+                        search,
+                        "startOfNotes(",
+                        code -> code.aload(0)
+                                .lload(1)
+                                .invokevirtual(ClassDesc.of(search), "startOf", MethodTypeDesc.ofDescriptor("(J)J"))
+                                .lreturn())
+                .assertFound(2, "without its note");
+    }
+
+    @Test
+    void shouldFindAcknowledgementsIntoDeletedSegment() throws ReflectiveOperationException {
+        new PlantedBug("io.venation.journal.internal.JournalSegment", "requireInPlace(", CodeBuilder::return_)
+                .assertFound(529, "is acknowledged");
+    }
+
+    @Test
+    void shouldFindBatchThatIsAcknowledgedEarly() throws ReflectiveOperationException {
+        final String tracker = "io.venation.link.internal.write.CommitTracker";
+        final ClassDesc outcome = ClassDesc.of(tracker).nested("Outcome");
+        new PlantedBug(
+                        tracker,
+                        "outcome(L",
+                        code -> code.getstatic(outcome, "ACKNOWLEDGED", outcome).areturn())
+                .assertFound(4, "is acknowledged");
+    }
+
+    @Test
+    void shouldFindWriterThatLosesIdleProducers() throws ReflectiveOperationException {
+        new PlantedBug("io.venation.link.internal.batch.Producers", "repeatIn(", code -> code.return_())
+                .assertFound(4, "gets the answer");
+    }
+
+    @Test
+    void shouldFindCopyThatIgnoresTheThirdSite() throws ReflectiveOperationException {
+        new PlantedBug(
+                        Watermark.class.getName(),
+                        "toAnnounce(",
+                        code -> code.loadConstant(Watermark.ALL).lreturn())
+                .assertFound(20, "is below the watermark");
+    }
+
+    /** Each method decides on one rule between sites, and gets a constant result. */
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource({
+        "link.internal.peer.Follower, hasAwaitedFrames(, true, 688, is acknowledged with replicated=",
+        "journal.internal.PeerStatus, sharesIdentity(, false, 231, is acknowledged with replicated=",
+        "link.internal.peer.Peer, mayPromote(, true, 247, a read-only site has moved",
+        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 187, records a gap",
+        "journal.internal.SharedPosition, hasPassed(, false, 241, moves the shared consumer"
+    })
+    void shouldFindBrokenRule(
+            final String className, final String method, final boolean result, final long seed, final String failure)
+            throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation." + className,
+                        method,
+                        code -> code.loadConstant(result ? 1 : 0).ireturn())
+                .assertFound(seed, failure);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFindPromotionThatHidesASilentSite() throws ReflectiveOperationException {
+        final ClassDesc list = ConstantDescs.CD_List;
+        new PlantedBug(
+                        "io.venation.link.internal.site.Canvass",
+                        "warnings(",
+                        code -> code.invokestatic(list, "of", MethodTypeDesc.of(list), true)
+                                .areturn())
+                .assertFound(172, "does not name that site");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFindPromotionThatHidesAKnownLoss() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.link.internal.site.Losses",
+                        "describe(",
+                        code -> code.loadConstant("").areturn())
+                .assertFound(5_467, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFindOriginalThatTakesFramesOfAReadOnlySite() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.link.internal.wire.Provenance",
+                        "endFor(",
+                        code -> code.loadConstant(Long.MAX_VALUE).lreturn())
+                .assertFound(5_075, "a read-only site has added", LinkFault.PERMISSIONS);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFindRefusalThatHidesTheSwitchover() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.link.internal.site.Succession",
+                        "whereabouts(",
+                        code -> code.loadConstant("").areturn())
+                .assertFound(923, "has stepped down");
+    }
+}
