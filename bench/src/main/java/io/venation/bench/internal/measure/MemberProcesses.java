@@ -133,11 +133,6 @@ public final class MemberProcesses implements AutoCloseable {
                 .toNanos();
     }
 
-    /** Returns the shared memory that a process uses. Needs Linux. */
-    public long sharedBytes(final int member) throws IOException {
-        return memoryBytes(members.get(member).process, "status", "RssShmem:");
-    }
-
     /** Returns the resident memory of a process. A page with several mappings is divided among them. Needs Linux. */
     public long residentBytes(final int member) throws IOException {
         return memoryBytes(members.get(member).process, "smaps_rollup", "Pss:");

@@ -215,10 +215,6 @@ public final class CopiedEntries {
         return droppedBytes;
     }
 
-    public long equalCount() {
-        return equalCount;
-    }
-
     boolean isVerified(final byte[] relative, final EntryState state) {
         return state != null && isFile(state) && verified.get(key(relative)) == key(state);
     }

@@ -267,11 +267,6 @@ public final class TargetFileTree implements AutoCloseable {
         return finisher.refusedModeCount();
     }
 
-    /** Returns the number of committed files that were not written, because the target had the same bytes. */
-    public long equalCount() {
-        return entries.equalCount();
-    }
-
     /** Returns the number of committed files that the target could not take. */
     public long droppedCount() {
         return entries.droppedCount();
