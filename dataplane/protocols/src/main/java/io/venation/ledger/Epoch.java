@@ -83,7 +83,8 @@ public record Epoch(long number, long attempt, List<Digest> members, Trust trust
      * Returns an epoch that begins with a {@link Recovery}. Its number is higher than that of all epochs that the old members can
      * still begin. Two members that recover the ledger at the same time get different numbers.
      */
-    public static Epoch recovered(final EpochHistory history, final List<Digest> members, final RandomGenerator random) {
+    public static Epoch recovered(
+            final EpochHistory history, final List<Digest> members, final RandomGenerator random) {
         return recovered(history, members, random.nextLong(GENERATION_LENGTH / 2), Trust.MEMBERS);
     }
 

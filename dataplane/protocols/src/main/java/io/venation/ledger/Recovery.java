@@ -53,7 +53,8 @@ public record Recovery(
     }
 
     /** Creates the recovery of members that trust each other. */
-    public Recovery(final LedgerState state, final Certificate certificate, final Epoch next, final Signature signature) {
+    public Recovery(
+            final LedgerState state, final Certificate certificate, final Epoch next, final Signature signature) {
         this(state, certificate, next, signature, List.of());
     }
 
@@ -71,7 +72,8 @@ public record Recovery(
     }
 
     /** Returns what a member signs for its {@link Confirmation}. */
-    public static Statement statement(final Digest network, final LedgerState state, final Epoch next, final long timeMs) {
+    public static Statement statement(
+            final Digest network, final LedgerState state, final Epoch next, final long timeMs) {
         final Digest slot = new Digest(state.height(), timeMs, 1, 0);
         return new Statement(
                 network,

@@ -379,7 +379,10 @@ final class JournalRepairTest {
         try (FrameJournal journal = frames.open(damaged, true)) {
             journal.rewind(
                     fork,
-                    journal.control().state().lineage.with(journal.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.GAP)));
+                    journal.control()
+                            .state()
+                            .lineage
+                            .with(journal.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.GAP)));
             while (journal.next() < FRAME_COUNT) {
                 frames.append(journal, 1);
             }

@@ -12,7 +12,8 @@ final class Kernels {
      */
     static void required() {
         final String mode = System.getProperty("native", "auto");
-        if (mode.equals("required") || NativeLibrary.class.getResource(NativeLibrary.FOLDER + NativeLibrary.resource()) != null) {
+        if (mode.equals("required")
+                || NativeLibrary.class.getResource(NativeLibrary.FOLDER + NativeLibrary.resource()) != null) {
             NativeLibrary.ensureAvailable();
         }
         assumeTrue(

@@ -289,7 +289,8 @@ final class ThreeSitesTest extends LinkSites {
             assertTrue(refusal.contains("because the disk is full"), refusal);
             assertFalse(refusal.contains("--force"), refusal);
             Files.delete(disk.resolve("filler"));
-            assertEquals(StreamEpoch.Cause.SWITCHOVER, promote("b", true).epoch().cause());
+            assertEquals(
+                    StreamEpoch.Cause.SWITCHOVER, promote("b", true).epoch().cause());
             assertEquals(read("a/s"), read("b/s"));
         } finally {
             SmallDisk.unmount(disk);
@@ -418,7 +419,8 @@ final class ThreeSitesTest extends LinkSites {
 
         assertTrue(refusal.contains("a has other frames than this site"), refusal);
         assertEquals(
-                new SiteRole.Original(), at("restored", control -> control.state().role()));
+                new SiteRole.Original(),
+                at("restored", control -> control.state().role()));
         assertEquals(
                 List.of("a has other frames than this site, before frame 4. They are given up"),
                 promote("b", true).warnings());

@@ -41,7 +41,8 @@ public final class SimulatedLedger implements AutoCloseable {
     }
 
     /** Creates nodes whose consensus uses other hosts. */
-    public SimulatedLedger(final long seed, final int nodeCount, final Set<Fault> faults, final UnaryOperator<Host> hosts) {
+    public SimulatedLedger(
+            final long seed, final int nodeCount, final Set<Fault> faults, final UnaryOperator<Host> hosts) {
         world = new World(seed, faults, null);
         nodes = Stream.generate(world::newId).limit(nodeCount).toList();
         final EpochHistory founding = new EpochHistory(nodes.getFirst(), nodes.getFirst(), world::isValid);

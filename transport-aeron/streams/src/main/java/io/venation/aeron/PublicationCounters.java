@@ -42,7 +42,8 @@ public final class PublicationCounters implements AutoCloseable {
     }
 
     /** Adds the value of an Aeron counter, if it is one of these and a metric. */
-    public static void addTo(final Samples samples, final int typeId, final Map<String, String> labels, final long value) {
+    public static void addTo(
+            final Samples samples, final int typeId, final Map<String, String> labels, final long value) {
         switch (typeId - TYPE_ID) {
             case SEALED -> samples.add(Metric.SENT_FRAMES_TOTAL, labels, value);
             case BYTES -> samples.add(Metric.SENT_BYTES_TOTAL, labels, value);

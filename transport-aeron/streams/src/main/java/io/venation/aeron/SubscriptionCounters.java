@@ -61,7 +61,8 @@ public final class SubscriptionCounters implements AutoCloseable {
     }
 
     /** Adds the value of an Aeron counter, if it is one of these and a metric. */
-    public static void addTo(final Samples samples, final int typeId, final Map<String, String> labels, final long value) {
+    public static void addTo(
+            final Samples samples, final int typeId, final Map<String, String> labels, final long value) {
         final int index = typeId - TYPE_ID;
         if (index == VERIFIED || index == BYTES) {
             samples.add(index == BYTES ? Metric.VERIFIED_BYTES_TOTAL : Metric.VERIFIED_FRAMES_TOTAL, labels, value);

@@ -16,7 +16,8 @@ import java.util.List;
  * @param timeouts proves that the rounds in between were given up. Null if there are none.
  * @param frames   ids of up to {@link #FRAME_LIMIT} frames, see {@link CommandFrame#id}.
  */
-public record Block(long round, long timeMs, BlockCertificate parent, TimeoutCertificate timeouts, List<Digest> frames) {
+public record Block(
+        long round, long timeMs, BlockCertificate parent, TimeoutCertificate timeouts, List<Digest> frames) {
     /** Most frames of a block. */
     static final int FRAME_LIMIT = 64;
 

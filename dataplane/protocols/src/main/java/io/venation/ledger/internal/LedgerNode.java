@@ -117,7 +117,8 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     }
 
     /** Creates the machine of a member. Tests plant bugs here. */
-    public ReplicatedStateMachine machine(final EpochHistory history, final Epoch epoch, final StateMachine application) {
+    public ReplicatedStateMachine machine(
+            final EpochHistory history, final Epoch epoch, final StateMachine application) {
         return new ReplicatedStateMachine(history, epoch, store, application, kernels, liarsOf(history, epoch));
     }
 
@@ -133,7 +134,8 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     }
 
     /** Creates the object that changes the map without a majority. */
-    protected ProvisionalWrites newProvisionalWrites(final LedgerProtocol known, final LocalStates local, final Ledger ledger) {
+    protected ProvisionalWrites newProvisionalWrites(
+            final LedgerProtocol known, final LocalStates local, final Ledger ledger) {
         return new ProvisionalWrites(host, store, known, local, clusters::force, neighbours, ledger);
     }
 

@@ -43,7 +43,8 @@ public abstract sealed class JournalSegment implements AutoCloseable permits Pad
     }
 
     /** Opens a segment under either of its names. */
-    public static JournalSegment openToRead(final Path directory, final ControlFile control, final long first) throws IOException {
+    public static JournalSegment openToRead(final Path directory, final ControlFile control, final long first)
+            throws IOException {
         final Path path = SegmentFiles.path(directory, first);
         try {
             return open(path, control, first, StandardOpenOption.READ);
@@ -56,11 +57,13 @@ public abstract sealed class JournalSegment implements AutoCloseable permits Pad
         }
     }
 
-    public static JournalSegment openToWrite(final Path directory, final ControlFile control, final long first) throws IOException {
+    public static JournalSegment openToWrite(final Path directory, final ControlFile control, final long first)
+            throws IOException {
         return openToWrite(SegmentFiles.path(directory, first), first, control);
     }
 
-    public static JournalSegment openPending(final Path directory, final ControlFile control, final long first) throws IOException {
+    public static JournalSegment openPending(final Path directory, final ControlFile control, final long first)
+            throws IOException {
         return openToWrite(SegmentFiles.pendingPath(directory, first), first, control);
     }
 
@@ -73,7 +76,8 @@ public abstract sealed class JournalSegment implements AutoCloseable permits Pad
     public static JournalSegment create(
             final Path directory, final ControlFile control, final SegmentHeader header, final StoreFiles files)
             throws IOException {
-        final JournalSegment segment = createFile(SegmentFiles.path(directory, header.firstSequence()), control, header);
+        final JournalSegment segment =
+                createFile(SegmentFiles.path(directory, header.firstSequence()), control, header);
         try {
             segment.force(files);
             files.forceDirectory(directory);
@@ -85,8 +89,8 @@ public abstract sealed class JournalSegment implements AutoCloseable permits Pad
     }
 
     /** Creates a segment without frames under its pending name, and forces nothing. Leaves no file if it fails. */
-    public static JournalSegment createPending(final Path directory, final ControlFile control, final SegmentHeader header)
-            throws IOException {
+    public static JournalSegment createPending(
+            final Path directory, final ControlFile control, final SegmentHeader header) throws IOException {
         return createFile(SegmentFiles.pendingPath(directory, header.firstSequence()), control, header);
     }
 

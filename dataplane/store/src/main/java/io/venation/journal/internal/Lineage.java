@@ -36,8 +36,8 @@ public record Lineage(List<StreamEpoch> epochs) {
 
     /** Returns the lineage of a stream without a take-over. */
     public static Lineage of(final UUID streamId) {
-        return new Lineage(
-                List.of(new StreamEpoch(streamId, streamId, 0, 0, SegmentHeader.NO_HEAD, 0, StreamEpoch.Cause.CREATION)));
+        return new Lineage(List.of(
+                new StreamEpoch(streamId, streamId, 0, 0, SegmentHeader.NO_HEAD, 0, StreamEpoch.Cause.CREATION)));
     }
 
     public StreamEpoch last() {

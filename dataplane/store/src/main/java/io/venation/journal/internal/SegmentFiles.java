@@ -42,7 +42,8 @@ public final class SegmentFiles {
     }
 
     /** Deletes the files with a prefix whose numbers are in a range. */
-    public static void delete(final Path directory, final String prefix, final long from, final long end) throws IOException {
+    public static void delete(final Path directory, final String prefix, final long from, final long end)
+            throws IOException {
         for (final long number : list(directory, prefix)) {
             if (number >= from && number < end) {
                 Files.deleteIfExists(path(directory, prefix, number));

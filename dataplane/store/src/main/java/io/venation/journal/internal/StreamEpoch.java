@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  * @param firstNumber   the lowest number of a message that can differ from the parent's; in a byte stream, that of a frame.
  * @param cause         why it began.
  */
-public record StreamEpoch(UUID id, UUID parent, long number, long sequence, Digest chainHead, long firstNumber, Cause cause) {
+public record StreamEpoch(
+        UUID id, UUID parent, long number, long sequence, Digest chainHead, long firstNumber, Cause cause) {
     /** The reason for an epoch. */
     public enum Cause {
         /** The stream was created. */
@@ -47,7 +48,8 @@ public record StreamEpoch(UUID id, UUID parent, long number, long sequence, Dige
     }
 
     /** Returns a successor that begins at a position. */
-    public StreamEpoch next(final UUID nextId, final ChainPosition start, final long nextNumber, final Cause nextCause) {
+    public StreamEpoch next(
+            final UUID nextId, final ChainPosition start, final long nextNumber, final Cause nextCause) {
         return new StreamEpoch(nextId, id, number + 1, start.sequence(), start.chainHead(), nextNumber, nextCause);
     }
 

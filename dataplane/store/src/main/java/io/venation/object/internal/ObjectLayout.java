@@ -219,7 +219,8 @@ public final class ObjectLayout {
         return ENTRY_NAME_OFFSET + OffHeap.getU8(entry + ENTRY_NAME_LENGTH_OFFSET);
     }
 
-    public static void putHeader(final long frame, final int magic, final int level, final int count, final long length) {
+    public static void putHeader(
+            final long frame, final int magic, final int level, final int count, final long length) {
         OffHeap.putU16(frame + MAGIC_OFFSET, magic);
         OffHeap.putU8(frame + VERSION_OFFSET, VERSION);
         OffHeap.putU8(frame + LEVEL_OFFSET, level);

@@ -151,7 +151,8 @@ public class StoreFiles {
     }
 
     /** Does the same in units of {@link #HUGE_PAGE_LENGTH}, for tables that are read in random order. */
-    public static void writeHugeZeroes(final FileChannel channel, final long offset, final long length) throws IOException {
+    public static void writeHugeZeroes(final FileChannel channel, final long offset, final long length)
+            throws IOException {
         writeZeroes(channel, offset, length, HUGE_PAGE_LENGTH);
     }
 

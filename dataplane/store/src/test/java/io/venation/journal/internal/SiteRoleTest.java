@@ -46,6 +46,7 @@ final class SiteRoleTest {
 
     @Test
     void shouldRestoreEachRoleFromItsStoredFields() {
-        ROLES.forEach(role -> assertEquals(role, SiteRole.of(role.isCopy(), role.fence(), role.successor(), role.grant())));
+        ROLES.forEach(
+                role -> assertEquals(role, SiteRole.of(role.isCopy(), role.fence(), role.successor(), role.grant())));
     }
 }

@@ -175,7 +175,8 @@ public class MembersScenario implements Scenario {
             return new LedgerNode(
                     host, founding, store, kernels, OrderedMap::new, others, recording(own), () -> world.nodes()) {
                 @Override
-                public ReplicatedStateMachine machine(final EpochHistory history, final Epoch epoch, final StateMachine map) {
+                public ReplicatedStateMachine machine(
+                        final EpochHistory history, final Epoch epoch, final StateMachine map) {
                     final ReplicatedStateMachine made = MembersScenario.this.machine(
                             new Parts(history, epoch, store, map, kernels, liarsOf(history, epoch)));
                     machines.put(Map.entry(host.self(), epoch), made);

@@ -113,7 +113,8 @@ public final class Gateway {
         return true;
     }
 
-    private void answer(final HttpExchange exchange, final Function<SiteReader, PublishedObject> site) throws IOException {
+    private void answer(final HttpExchange exchange, final Function<SiteReader, PublishedObject> site)
+            throws IOException {
         exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
         try (exchange) {
             try {
@@ -129,7 +130,8 @@ public final class Gateway {
         }
     }
 
-    private void read(final HttpExchange exchange, final Function<SiteReader, PublishedObject> site) throws IOException {
+    private void read(final HttpExchange exchange, final Function<SiteReader, PublishedObject> site)
+            throws IOException {
         if (!requests.tryAcquire()) {
             throw new ShortAnswer(
                     UNAVAILABLE, "This node is busy with " + REQUEST_LIMIT + " requests. Try again later");

@@ -113,8 +113,8 @@ public final class LinkAgent implements Agent, AutoCloseable {
                         plan.log),
                 plan.peers.keySet().stream()
                         .filter(peer -> !isOwnAddress(peer))
-                        .map(peer ->
-                                new SiteStreams.Peer(peer, SessionChannel.dialer(context, protocol(), plan.peers.get(peer))))
+                        .map(peer -> new SiteStreams.Peer(
+                                peer, SessionChannel.dialer(context, protocol(), plan.peers.get(peer))))
                         .toList());
         source = site.source();
     }

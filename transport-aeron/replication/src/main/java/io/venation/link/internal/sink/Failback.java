@@ -93,7 +93,8 @@ final class Failback {
         requireAdmitted();
         // Epochs that a journal of release 0.1.1 has brought are incomplete, so they can only seem to conflict.
         final boolean isCertain = state.role().fence() != null
-                || state.lineage.beyond(lineage).stream().anyMatch(epoch -> epoch.cause() != StreamEpoch.Cause.OLD_TAKE_OVER);
+                || state.lineage.beyond(lineage).stream()
+                        .anyMatch(epoch -> epoch.cause() != StreamEpoch.Cause.OLD_TAKE_OVER);
         if (relation == Lineage.Relation.CONFLICT && isCertain) {
             if (!stream.mayRewind()) {
                 throw refusal(

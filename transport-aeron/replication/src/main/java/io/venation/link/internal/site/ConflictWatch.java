@@ -22,7 +22,8 @@ final class ConflictWatch {
         try {
             if (seen != null && !continues && seen.header.streamId().equals(state.header.streamId())) {
                 final boolean wasRead = visibleEnd > seen.lineage.fork(state.lineage, StreamEpoch::sequence);
-                final long fork = wasRead ? seen.lineage.fork(state.lineage, StreamEpoch::firstNumber) : Long.MAX_VALUE / 2;
+                final long fork =
+                        wasRead ? seen.lineage.fork(state.lineage, StreamEpoch::firstNumber) : Long.MAX_VALUE / 2;
                 for (final StreamEpoch left : seen.lineage.beyond(state.lineage)) {
                     if (left.number() >= state.lineage.epochs().getFirst().number()) { // a lineage forgets older ones
                         new Conflict(left.number(), fork, nowMs)

@@ -98,7 +98,8 @@ final class Roles {
         world.trace(
                 reign + " begins by " + epoch.cause() + " at frame " + epoch.sequence() + ", after " + reign.parent);
         isRolledBack |= host.holdings.hasStaleSegment;
-        reign.mayLackMessages = (host.holdings.isDamaged || host.isLate) && epoch.cause() != StreamEpoch.Cause.SWITCHOVER;
+        reign.mayLackMessages =
+                (host.holdings.isDamaged || host.isLate) && epoch.cause() != StreamEpoch.Cause.SWITCHOVER;
         if (epoch.cause() == StreamEpoch.Cause.SWITCHOVER) {
             reign.parent.isHandedOver = true;
             checkRole(reign.parent.host, reign.parent.host.holdings.state, reign.parent.host.holdings.reign);

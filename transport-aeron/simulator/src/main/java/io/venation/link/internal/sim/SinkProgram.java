@@ -13,7 +13,8 @@ final class SinkProgram extends Program {
     private final boolean restarts;
     private Sink sink;
 
-    SinkProgram(final LinkWorld world, final Host host, final Host source, final boolean rewinds, final boolean restarts) {
+    SinkProgram(
+            final LinkWorld world, final Host host, final Host source, final boolean rewinds, final boolean restarts) {
         super(world, host, "sink of " + source + (rewinds ? " --rewind" : "") + (restarts ? " --restart" : ""));
         this.source = source;
         this.rewinds = rewinds;

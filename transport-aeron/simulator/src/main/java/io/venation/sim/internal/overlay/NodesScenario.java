@@ -84,7 +84,8 @@ public class NodesScenario implements Scenario {
     public NodesScenario() {}
 
     /** Creates the protocol of a node. Tests plant bugs here. */
-    public Overlay overlay(final Host host, final String address, final BroadcastListener listener, final Limits limits) {
+    public Overlay overlay(
+            final Host host, final String address, final BroadcastListener listener, final Limits limits) {
         return new Overlay(host, NETWORK, address, "zone", listener, parts(limits));
     }
 
