@@ -203,6 +203,11 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
         return writer.tracker.acknowledgedCount();
     }
 
+    /** Returns the number of the first message that would not survive the end of this process, whatever the {@link Acknowledgement} is. */
+    public long writtenCount() {
+        return writer.tracker.writtenCount();
+    }
+
     /** Returns whether offers return {@link ResultCode#CLOSED}, after {@link #close()}, a change of the role or an unexpected error. */
     public boolean isClosed() {
         return sender.isClosed();
