@@ -192,9 +192,9 @@ final class BoundariesTest {
     void shouldLetOnlyTheEntryPointOfTrialsEnableEquivocation() throws Exception {
         final Predicate<ClassModel> enables = model -> calls(model, "Equivocation.enable");
         final Predicate<ClassModel> lies =
-                model -> calls(model, "LyingHost.<init>") && !calls(model, "Equivocation.condition");
+                model -> calls(model, "LyingHost.<init>") || calls(model, "LyingHost.whileExists");
         assertEquals(Set.of("TriedNodeMain"), namesOf(VenationMain.class, enables));
-        assertEquals(Set.of(), namesOf(VenationMain.class, lies));
+        assertEquals(Set.of("TriedNodeMain"), namesOf(VenationMain.class, lies));
         assertEquals(Set.of(), namesOf(LatticePlane.class, enables.or(lies)));
     }
 

@@ -30,7 +30,7 @@ public record Ballot(long round, Digest block, long parentRound, Digest decided)
     }
 
     /** Returns BLAKE3 of the block, the decided block and the round of the parent (little-endian). */
-    Digest hash() {
+    public Digest hash() {
         final byte[] signed = new byte[2 * DIGEST_LENGTH + Long.BYTES];
         block.write(signed, 0);
         decided.write(signed, DIGEST_LENGTH);

@@ -25,7 +25,7 @@ public final class ConsensusTypes {
     private ConsensusTypes() {}
 
     /** Returns BLAKE3 of a digest and some bytes. */
-    static Digest hash(final Digest first, final byte... rest) {
+    public static Digest hash(final Digest first, final byte... rest) {
         final byte[] bytes = new byte[ReceiptLayout.DIGEST_LENGTH + rest.length];
         first.write(bytes, 0);
         System.arraycopy(rest, 0, bytes, ReceiptLayout.DIGEST_LENGTH, rest.length);

@@ -1,39 +1,27 @@
 package io.venation.host.internal;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import io.venation.node.internal.Host;
+import io.venation.receipt.Digest;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /**
- * Lets the members in this process sign conflicting votes, for a trial. Only a call enables this: no option, property or file does,
- * because such votes are evidence against the key for ever. Any thread.
+ * Lets a trial replace the hosts of the members in this process with ones that sign conflicting votes. Only a call enables this: no option,
+ * property or file does, because such votes are evidence against the key for ever. Any thread.
  */
 public final class Equivocation {
-    private static volatile Path trigger;
+    private static volatile BiFunction<Host, Supplier<List<Digest>>, Host> hosts = (honest, _) -> honest;
 
     private Equivocation() {}
 
-    /**
-     * Lets the ledgers that open from now on equivocate.
-     *
-     * @param file they equivocate while it exists.
-     */
-    public static void enable(final Path file) {
-        trigger = file;
+    /** Sets the function for the ledgers that open from now on. It takes the honest host, and the other members. */
+    public static void enable(final BiFunction<Host, Supplier<List<Digest>>, Host> liar) {
+        hosts = liar;
     }
 
-    /** Makes the ledgers that open from now on honest. */
-    public static void disable() {
-        trigger = null;
-    }
-
-    /**
-     * Returns when a ledger that opens now must equivocate.
-     *
-     * @return the condition; empty outside a trial.
-     */
-    public static Optional<BooleanSupplier> condition() {
-        return Optional.ofNullable(trigger).map(file -> () -> Files.exists(file));
+    /** Returns the host of a member that opens now. Outside a trial, that is the honest one. */
+    public static Host hostOf(final Host honest, final Supplier<List<Digest>> peers) {
+        return hosts.apply(honest, peers);
     }
 }

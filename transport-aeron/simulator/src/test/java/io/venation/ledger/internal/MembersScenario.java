@@ -2,7 +2,6 @@ package io.venation.ledger.internal;
 
 import io.venation.consensus.StrangerNode;
 import io.venation.consensus.internal.Evidence;
-import io.venation.consensus.internal.LyingHost;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.ledger.Epoch;
@@ -18,6 +17,7 @@ import io.venation.node.internal.Signer;
 import io.venation.receipt.Digest;
 import io.venation.sim.internal.Scenario;
 import io.venation.sim.internal.World;
+import io.venation.sim.internal.consensus.LyingHost;
 import io.venation.sim.internal.ledger.ModelLedger;
 import io.venation.store.RootedStore;
 import java.lang.reflect.Proxy;

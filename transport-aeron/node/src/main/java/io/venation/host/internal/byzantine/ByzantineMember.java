@@ -4,7 +4,6 @@ import io.venation.consensus.internal.Committee;
 import io.venation.consensus.internal.ConsensusClusters;
 import io.venation.consensus.internal.ConsensusCodec;
 import io.venation.consensus.internal.Evidence;
-import io.venation.consensus.internal.LyingHost;
 import io.venation.host.internal.Equivocation;
 import io.venation.host.internal.cluster.EpochClusters;
 import io.venation.host.internal.runtime.NodeFiles;
@@ -56,9 +55,7 @@ public final class ByzantineMember implements AutoCloseable {
         host = new ProtocolHost(parts, CONSENSUS, new ConsensusCodec(), output);
         final Host voter = new VotingHost(host, directory, ledger, parts.errors());
         consensus = new ConsensusClusters(
-                Equivocation.condition()
-                        .<Host>map(condition -> new LyingHost(voter, clusters::others, condition))
-                        .orElse(voter),
+                Equivocation.hostOf(voter, clusters::others),
                 clusters,
                 node,
                 Committee.TURN_LENGTH,

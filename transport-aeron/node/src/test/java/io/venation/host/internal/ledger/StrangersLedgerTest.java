@@ -22,6 +22,7 @@ import io.venation.ledger.Outcome;
 import io.venation.node.Certificate;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
+import io.venation.sim.internal.consensus.LyingHost;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -83,12 +84,12 @@ final class StrangersLedgerTest {
         launch("c", FreePort.find(PORT_COUNT), first.invite(TimeUnit.HOURS.toMillis(1)));
         final int port = FreePort.find(PORT_COUNT);
         if (lastLies) {
-            Equivocation.enable(folder); // exists
+            Equivocation.enable(LyingHost.whileExists(folder)); // exists
         }
         try {
             launch("d", port, first.invite(TimeUnit.HOURS.toMillis(1)));
         } finally {
-            Equivocation.disable();
+            Equivocation.enable((honest, _) -> honest);
         }
         for (final VenationNode node : nodes) {
             Polling.until(() -> node.ledger().epoch().trust() != Epoch.Trust.MEMBERS);

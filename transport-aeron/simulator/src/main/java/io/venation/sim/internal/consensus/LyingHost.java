@@ -1,8 +1,12 @@
-package io.venation.consensus.internal;
+package io.venation.sim.internal.consensus;
 
+import io.venation.consensus.internal.Ballot;
+import io.venation.consensus.internal.Block;
+import io.venation.consensus.internal.ConsensusClusters;
 import io.venation.consensus.internal.ConsensusMessage.InEpoch;
 import io.venation.consensus.internal.ConsensusMessage.Proposal;
 import io.venation.consensus.internal.ConsensusMessage.Vote;
+import io.venation.consensus.internal.ConsensusTypes;
 import io.venation.node.Signature;
 import io.venation.node.Statement;
 import io.venation.node.internal.Host;
@@ -10,7 +14,10 @@ import io.venation.node.internal.HostDecorator;
 import io.venation.node.internal.Message;
 import io.venation.node.internal.Signer;
 import io.venation.receipt.Digest;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -36,6 +43,11 @@ public final class LyingHost extends HostDecorator implements Signer {
         super(host);
         this.peers = peers;
         this.lies = lies;
+    }
+
+    /** Returns a function that lets a member lie while a file exists. It takes the member's host and its peers. */
+    public static BiFunction<Host, Supplier<List<Digest>>, Host> whileExists(final Path file) {
+        return (host, peers) -> new LyingHost(host, peers, () -> Files.exists(file));
     }
 
     @Override
