@@ -29,8 +29,6 @@ public final class Throughput {
     private static final long START_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long SILENCE_NS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Enough to take the frames that an open transport has kept from its last measurement. */
-    static final long RESUME_NS = TimeUnit.MILLISECONDS.toNanos(40);
 
     private final Map<String, Supplier<FrameWay>> ways = new LinkedHashMap<>();
 

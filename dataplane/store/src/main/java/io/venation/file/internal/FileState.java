@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * Contains the attributes of a file or directory at one moment. If two states from before and after a read are equal,
- * and {@link #mayChangeUnseen} was false before, the file has not changed in between.
+ * and {@link EntryState#mayChangeUnseen} was false before, the file has not changed in between.
  *
  * @param size     bytes.
  * @param mode     permission bits with sticky, setgid and setuid.
@@ -36,14 +36,5 @@ public record FileState(long size, int mode, Instant modified, FileTime changed,
     /** Returns the mode without the rights that a POSIX access control list of this file denies to some user. Reads it only on Linux. */
     public int modeWithoutAcl(final Path path) throws IOException {
         return IS_LINUX ? AccessControlList.limit(path, mode) : mode;
-    }
-
-    /**
-     * Returns whether the file was written so recently that another write could leave its times unchanged. Wait a
-     * moment before you read such a file.
-     */
-    public boolean mayChangeUnseen() {
-        final long ageMs = System.currentTimeMillis() - changed.toMillis();
-        return ageMs >= 0 && ageMs < EntryState.CLOCK_TICK_MS;
     }
 }

@@ -19,10 +19,8 @@ import io.venation.store.FrameSource;
 import io.venation.store.RootedStore;
 import java.lang.foreign.Arena;
 import java.lang.ref.Reference;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * Copies all frames that are reachable from a root into a store, from sources that are not trusted.
@@ -61,9 +59,6 @@ public final class ReplicaFetch {
 
     private static final long WINDOW_BYTES = (long) FrameFetch.WINDOW * LatticeFrame.LENGTH;
 
-    /** A small root may keep this many references to nodes of old versions. */
-    private static final int OLD_REFERENCE_COUNT = 4_096;
-
     private final RootedStore target;
     private final FrameFetch frames;
     private final FrameWalk walk = new FrameWalk(this::load, new References());
@@ -79,14 +74,6 @@ public final class ReplicaFetch {
      * requests these chunks while the other nodes arrive, so a long line has no pause between two levels.
      */
     private long describedBytes;
-
-    /** References to nodes that are complete in the target, from the last calls of {@link #fetchNext}. */
-    private final Set<FrameReference> complete = new HashSet<>();
-
-    /** If {@link #complete} has more references, most of them belong to old versions, and the next fetch visits all nodes. */
-    private int completeLimit;
-
-    private boolean isNextVersion;
 
     private final Arena arena = Arena.ofAuto();
     private final long rootDigest =
@@ -144,34 +131,6 @@ public final class ReplicaFetch {
         }
         Reference.reachabilityFence(this);
         return result;
-    }
-
-    /**
-     * Fetches the next version of a root, like {@link #fetch(Digest)}. Visits only the nodes that earlier versions do not
-     * have, so the effort depends on the changes. After frames were removed from the target, create a new object.
-     *
-     * @param root digest of the root.
-     * @return the counts. A node that is skipped counts as one shared frame.
-     */
-    public FetchResult fetchNext(final Digest root) {
-        if (complete.size() > completeLimit) {
-            complete.clear();
-        }
-        final boolean isFirst = complete.isEmpty();
-        boolean isComplete = false;
-        isNextVersion = true;
-        try {
-            final FetchResult result = fetch(root);
-            isComplete = result.isComplete();
-            return result;
-        } finally {
-            isNextVersion = false;
-            if (!isComplete) {
-                complete.clear();
-            } else if (isFirst) {
-                completeLimit = 2 * complete.size() + OLD_REFERENCE_COUNT;
-            }
-        }
     }
 
     /** Fetches a root without pinning it. */
@@ -241,10 +200,6 @@ public final class ReplicaFetch {
 
     /** Requests a frame if the target lacks it. Returns whether the target has it. */
     private boolean want(final long digest, final FrameReference reference) {
-        if (isNextVersion && reference != null && !complete.add(reference)) {
-            frames.share();
-            return false;
-        }
         final int index = frames.indexOf(digest);
         if (index != FrameFetch.NOT_WANTED && Objects.equals(wanted[index], reference)) {
             frames.repeat(index);
