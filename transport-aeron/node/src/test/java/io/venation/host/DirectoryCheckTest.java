@@ -93,6 +93,8 @@ final class DirectoryCheckTest {
         launch("a", null).close();
         Files.writeString(folder.resolve("a/overlay"), "damaged");
         Files.write(folder.resolve("a/keys/trusted"), new byte[400]);
+        assertHalt("a", "keys/trusted", "Save the file as UTF-8");
+        Files.writeString(folder.resolve("a/keys/trusted"), "damaged\n");
         assertHalt("a", "overlay", "--join LINE");
     }
 

@@ -120,7 +120,7 @@ final class LinkStreamsTest extends LinkSites {
         assertThrows(IllegalArgumentException.class, () -> sink(copy("a", "a"), copy("a", "b")));
         assertThrows(IllegalArgumentException.class, () -> sink(copy("a", "a"), copy("b", "./a")));
         assertThrows(IllegalArgumentException.class, () -> sink(copy("a", "a"), copy("", "b")));
-        assertThrows(IllegalArgumentException.class, () -> copy("a".repeat(1_025), "a"));
+        assertThrows(IllegalArgumentException.class, () -> sink(copy("a".repeat(1_025), "a")));
         assertEquals(0, folder.toFile().list().length);
     }
 

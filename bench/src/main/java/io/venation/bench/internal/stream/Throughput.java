@@ -29,7 +29,6 @@ public final class Throughput {
     private static final long START_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long SILENCE_NS = TimeUnit.MINUTES.toNanos(1);
 
-
     private final Map<String, Supplier<FrameWay>> ways = new LinkedHashMap<>();
 
     /** Adds a transport. Each round opens a new one. */
