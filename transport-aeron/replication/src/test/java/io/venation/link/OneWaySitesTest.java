@@ -227,6 +227,20 @@ final class OneWaySitesTest {
         }
     }
 
+    @Test
+    void shouldReleaseTheSiteIfAnotherServiceCannotStart() throws Exception {
+        final Site.Builder builder = Site.builder(ordersA.getParent()).withoutKeys("a").listen(addressA).stream(ordersA)
+                .create(true);
+        builder.plan().preparation = _ -> {
+            throw new IOException("the port is in use");
+        };
+        assertEquals("the port is in use", failure(builder::start));
+        builder.plan().preparation = link -> link;
+        try (Site site = builder.start()) {
+            assertEquals(0, site.log("orders").append(new byte[1]).get());
+        }
+    }
+
     private static void assertRefused(final String reason, final Site.Builder builder) {
         final String message =
                 assertThrows(IllegalArgumentException.class, builder::start).getMessage();

@@ -76,7 +76,12 @@ public final class LinkThread implements AutoCloseable {
             CloseHelper.quietClose(nodes);
             throw e;
         }
-        agent = plan.watch.apply(link);
+        try {
+            agent = plan.preparation.prepare(link);
+        } catch (final IOException | RuntimeException e) {
+            CloseHelper.quietCloseAll(link, nodes);
+            throw e;
+        }
         thread = Thread.ofPlatform()
                 .daemon()
                 .name(agent.roleName())

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.agrona.concurrent.Agent;
 import org.slf4j.LoggerFactory;
@@ -37,6 +36,13 @@ public final class SitePlan implements Cloneable {
         SOURCE,
         /** Only copies the streams from its one peer. */
         SINK
+    }
+
+    /** Lets a command start its other services after the journals are open, and before the site reports that it runs. */
+    @FunctionalInterface
+    public interface Preparation {
+        /** Returns the agent that the site's thread runs, so that a status page can watch its turns. */
+        Agent prepare(LinkAgent link) throws IOException;
     }
 
     public Part part = Part.WHOLE;
@@ -89,8 +95,7 @@ public final class SitePlan implements Cloneable {
     public Consumer<String> log =
             event -> LoggerFactory.getLogger("io.venation.log.Site").info("{}", event);
 
-    /** Returns the agent that the site's thread runs, so that a status page can watch its turns. */
-    public Function<LinkAgent, Agent> watch = agent -> agent;
+    public Preparation preparation = link -> link;
 
     /** Returns the same settings, so that a builder can start a site again. */
     public SitePlan copy() {

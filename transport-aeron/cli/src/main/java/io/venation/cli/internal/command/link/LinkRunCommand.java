@@ -130,8 +130,10 @@ public final class LinkRunCommand extends SiteCommand {
     @Mixin
     private KafkaOption kafka;
 
-    /** Null without {@code --kafka}. */
+    /** Both are null without {@code --kafka}. */
     private KafkaOptions kafkaOptions;
+
+    private KafkaEndpoint kafkaEndpoint;
 
     private Failover failover() throws IOException {
         if (arbiter == null) {
@@ -203,15 +205,16 @@ public final class LinkRunCommand extends SiteCommand {
     }
 
     @Override
-    Agent watch(final LinkAgent link, final PageServer page) {
+    Agent prepare(final LinkAgent link, final PageServer page) throws IOException {
+        kafkaEndpoint = kafka.open(kafkaOptions); // a proxy sends clients as soon as the site runs
         page.whileEmpty(() -> parent != null && kafka.isGiven() && link.site().mayCreateFirstStream());
         page.addDetails(() -> Map.of("unconnected_peers", link.site().unconnectedPeers()));
-        return super.watch(link, page);
+        return super.prepare(link, page);
     }
 
     @Override
-    KafkaEndpoint openKafka() throws IOException {
-        return kafka.open(kafkaOptions);
+    KafkaEndpoint kafkaEndpoint() {
+        return kafkaEndpoint;
     }
 
     @Override

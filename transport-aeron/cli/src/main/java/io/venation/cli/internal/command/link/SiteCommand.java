@@ -63,8 +63,8 @@ abstract class SiteCommand extends StorageCommand {
         return pageOption.openLink(directories, plan.streamNames(directories), counters);
     }
 
-    /** Starts what the command serves beside the site. Returns null for nothing. */
-    KafkaEndpoint openKafka() throws IOException {
+    /** Returns the endpoint that {@link #prepare} has opened, or null. */
+    KafkaEndpoint kafkaEndpoint() {
         return null;
     }
 
@@ -91,7 +91,7 @@ abstract class SiteCommand extends StorageCommand {
         try (EmbeddedDriver driver = EmbeddedDriver.launch(lineOptions(), EmbeddedDriver.LOCAL_SILENCE_NS);
                 PageServer page = openPage(plan, new CounterMetrics(driver.aeron()));
                 Site site = start(plan, driver, page);
-                KafkaEndpoint _ = openKafka()) {
+                KafkaEndpoint _ = kafkaEndpoint()) {
             return ServeRunner.await(
                     console(), activity + " until interrupted" + page.greeting(), () -> failureOf(site));
         } catch (final IllegalArgumentException e) {
@@ -103,11 +103,11 @@ abstract class SiteCommand extends StorageCommand {
 
     private Site start(final SitePlan plan, final EmbeddedDriver driver, final PageServer page) throws IOException {
         plan.driver = driver;
-        plan.watch = link -> watch(link, page);
+        plan.preparation = link -> prepare(link, page);
         return builder.start();
     }
 
-    Agent watch(final LinkAgent link, final PageServer page) {
+    Agent prepare(final LinkAgent link, final PageServer page) throws IOException {
         return page.watch(link);
     }
 
