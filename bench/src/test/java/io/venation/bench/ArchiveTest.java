@@ -65,7 +65,8 @@ final class ArchiveTest {
         for (final Path jar : jars()) {
             final String name = name(jar);
             final boolean isOwn = List.of("venation", "native", "hashing", "dataplane", "tuning")
-                    .contains(name);
+                            .contains(name)
+                    || name.startsWith("transport-aeron");
             assertTrue(isOwn || licences.contains(name), () -> "THIRD-PARTY.txt lacks " + name);
         }
         assertTrue(Files.readString(product.resolve("share/man/man1/venation-store-put.1"))

@@ -192,7 +192,7 @@ final class BoundariesTest {
     void shouldLetOnlyTheEntryPointOfTrialsEnableEquivocation() throws Exception {
         final Predicate<ClassModel> enables = model -> calls(model, "Equivocation.enable");
         final Predicate<ClassModel> lies =
-                model -> calls(model, "LyingHost.<init>") || calls(model, "LyingHost.whileExists");
+                model -> calls(model, "LyingHost.<init>") || calls(model, "LyingHost.whenever");
         assertEquals(Set.of("TriedNodeMain"), namesOf(VenationMain.class, enables));
         assertEquals(Set.of("TriedNodeMain"), namesOf(VenationMain.class, lies));
         assertEquals(Set.of(), namesOf(LatticePlane.class, enables.or(lies)));

@@ -161,7 +161,7 @@ final class VenationLedger implements MeasuredLedger {
     public static void main(final String[] args) throws IOException {
         LowPriority.lowerCompiler();
         if (Epoch.Trust.valueOf(args[3]) == Epoch.Trust.NOBODY) {
-            Equivocation.enable(LyingHost.whileExists(Path.of(args[0] + LIE)));
+            Equivocation.enable(LyingHost.whenever(() -> Files.exists(Path.of(args[0] + LIE))));
         }
         final BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
         try (VenationNode node = node(Path.of(args[0]), args[1], input.readLine(), Boolean.parseBoolean(args[2]))) {

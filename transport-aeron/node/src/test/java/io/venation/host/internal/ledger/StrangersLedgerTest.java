@@ -84,7 +84,7 @@ final class StrangersLedgerTest {
         launch("c", FreePort.find(PORT_COUNT), first.invite(TimeUnit.HOURS.toMillis(1)));
         final int port = FreePort.find(PORT_COUNT);
         if (lastLies) {
-            Equivocation.enable(LyingHost.whileExists(folder)); // exists
+            Equivocation.enable(LyingHost.whenever(() -> true));
         }
         try {
             launch("d", port, first.invite(TimeUnit.HOURS.toMillis(1)));

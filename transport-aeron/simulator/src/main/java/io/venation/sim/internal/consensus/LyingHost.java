@@ -14,8 +14,6 @@ import io.venation.node.internal.HostDecorator;
 import io.venation.node.internal.Message;
 import io.venation.node.internal.Signer;
 import io.venation.receipt.Digest;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -45,9 +43,9 @@ public final class LyingHost extends HostDecorator implements Signer {
         this.lies = lies;
     }
 
-    /** Returns a function that lets a member lie while a file exists. It takes the member's host and its peers. */
-    public static BiFunction<Host, Supplier<List<Digest>>, Host> whileExists(final Path file) {
-        return (host, peers) -> new LyingHost(host, peers, () -> Files.exists(file));
+    /** Returns a function that lets a member lie while a condition holds. It takes the member's host and its peers. */
+    public static BiFunction<Host, Supplier<List<Digest>>, Host> whenever(final BooleanSupplier lies) {
+        return (host, peers) -> new LyingHost(host, peers, lies);
     }
 
     @Override
