@@ -81,10 +81,10 @@ final class LinkSiteTest {
     private static void runSite(
             final KeyDirectory keys, final String address, final Path directory, final Application application)
             throws Exception {
+        final Path home = directory.getParent();
         // begin site
         final boolean isNew = Files.notExists(directory);
-        final Site.Builder builder =
-                Site.builder(directory.getParent()).keys(keys).listen(address);
+        final Site.Builder builder = Site.builder(home).keys(keys).listen(address);
         try (Site site = builder.peer("site-b").stream(directory).create(true).start()) { // B omits create
             if (isNew) { // only the first start needs the peer
                 site.awaitCaughtUp(Duration.ofMinutes(1));

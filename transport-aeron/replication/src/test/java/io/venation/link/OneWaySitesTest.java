@@ -103,10 +103,10 @@ final class OneWaySitesTest {
             final Path directory,
             final Application<LinkMessageWriter> application)
             throws Exception {
+        final Path home = directory.getParent();
         // begin source
         final Acknowledgement replicated = new Acknowledgement.Replicated(1);
-        final Site.Builder builder =
-                Site.builder(directory.getParent()).keys(keys).listen(address);
+        final Site.Builder builder = Site.builder(home).keys(keys).listen(address);
         try (Site _ = builder.stream(directory).create(true).start();
                 LinkMessageWriter writer = LinkMessageWriter.open(directory, replicated, Retention.ALL)) {
             application.run(writer);
@@ -117,9 +117,9 @@ final class OneWaySitesTest {
     private void receive(
             final KeyDirectory keys, final Path directory, final Application<LinkMessageReader> application)
             throws Exception {
+        final Path home = directory.getParent();
         // begin sink
-        final Site.Builder builder =
-                Site.builder(directory.getParent()).keys(keys).peer("site-a");
+        final Site.Builder builder = Site.builder(home).keys(keys).peer("site-a");
         try (Site site = builder.stream(directory).start()) {
             site.awaitCaughtUp(Duration.ofMinutes(1)); // the first connection creates the journal
             try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
@@ -173,7 +173,7 @@ final class OneWaySitesTest {
 
     @Test
     @Tag("slow")
-    void shouldLeadWithoutAnAddressOnlyByForce() throws Exception {
+    void shouldLeadWithoutAnAddressOnlyIfTheOriginalIsLost() throws Exception {
         siteA.trust("site-b", siteB.key().id(), "", "read:orders", "promote:orders");
         siteB.trust("site-a", siteA.key().id(), addressA, "read:orders", "promote:orders");
         write(ordersA, "tea");
@@ -183,13 +183,27 @@ final class OneWaySitesTest {
             try (Site _ = source(a)) {
                 copy.awaitCaughtUp(TIMEOUT);
                 assertTrue(failure(() -> copy.promote("orders")).contains("does not listen"));
+                assertTrue(failure(() -> copy.failOver("orders")).contains("does not listen"));
                 write(ordersA, "milk");
             }
             write(ordersA, "lost");
+            Turns.until(() -> failure(() -> copy.promote("orders")).contains("(site-a: "));
             assertTrue(copy.failOver("orders").contains("site-a"));
             write(ordersB, "rice");
         }
         assertEquals(List.of("tea", "milk", "rice"), read(ordersB));
+    }
+
+    @Test
+    void shouldNameTheStreamThatDoesNotArrive() throws Exception {
+        try (LatticePlane plane = launch();
+                Site _ = source(plane);
+                Site copy = Site.builder(ordersB.getParent()).plane(plane).keys(siteB).peer("site-a").stream(
+                                ordersB.resolveSibling("copy"))
+                        .start()) {
+            Turns.until(() -> failure(() -> copy.awaitCaughtUp(Duration.ofMillis(100)))
+                    .contains("the stream copy, which has no journal here"));
+        }
     }
 
     @Test

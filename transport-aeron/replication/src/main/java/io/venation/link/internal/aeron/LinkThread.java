@@ -10,12 +10,12 @@ import io.venation.session.SessionContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -166,7 +166,7 @@ public final class LinkThread implements AutoCloseable {
             requireOpen();
             if (!isDone) {
                 throw new IOException(address + ": the link has not caught up in " + timeout.toMillis()
-                        + " ms. Last event: " + lastEvent);
+                        + " ms. It waits for " + waiting.awaited + ". Last event: " + lastEvent);
             }
         } finally {
             waits.remove(waiting);
@@ -206,15 +206,14 @@ public final class LinkThread implements AutoCloseable {
 
     private static final class Wait {
         private final CountDownLatch done = new CountDownLatch(1);
-        private BooleanSupplier condition;
+        private Supplier<Optional<String>> lagging;
+        private volatile String awaited = "its own thread";
 
-        void check(final Supplier<BooleanSupplier> catchUp) {
-            if (condition == null) {
-                condition = catchUp.get();
+        void check(final Supplier<Supplier<Optional<String>>> catchUp) {
+            if (lagging == null) {
+                lagging = catchUp.get();
             }
-            if (condition.getAsBoolean()) {
-                done.countDown();
-            }
+            lagging.get().ifPresentOrElse(stream -> awaited = stream, done::countDown);
         }
     }
 }

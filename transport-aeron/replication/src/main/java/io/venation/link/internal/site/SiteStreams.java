@@ -1,5 +1,6 @@
 package io.venation.link.internal.site;
 
+import io.venation.frame.internal.PrintableText;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.link.internal.Environment;
@@ -19,11 +20,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
@@ -310,12 +313,21 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
         version++;
     }
 
-    /** Returns a condition: each copy has the frames that its source has last reported, and each original has a site with all frames. */
-    public BooleanSupplier catchUp() {
+    /**
+     * Returns a function that describes a stream which has not caught up. A copy must have the frames that its source has last reported, and an
+     * original must have a site with all frames.
+     */
+    public Supplier<Optional<String>> catchUp() {
         listAgain(env.clock().nanoTime());
-        final List<BooleanSupplier> conditions =
-                streams.values().stream().map(SiteStream::catchUp).toList();
-        return () -> conditions.stream().allMatch(BooleanSupplier::getAsBoolean);
+        final Map<SiteStream, BooleanSupplier> conditions = new LinkedHashMap<>();
+        streams.values().forEach(stream -> conditions.put(stream, stream.catchUp()));
+        return () -> conditions.keySet().stream()
+                .filter(stream -> !conditions.get(stream).getAsBoolean())
+                .findFirst()
+                .map(stream -> "the stream " + PrintableText.of(stream.name)
+                        + (stream.served == null
+                                ? ", which has no journal here. A peer must have a stream of that name, and let this site read it"
+                                : ""));
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Carries out a {@link Promotion} at its own site: asks the original, waits for its last frames, and enters the granted epoch. */
 final class Succession {
@@ -38,8 +39,13 @@ final class Succession {
      * Tells why the original does not hand over.
      *
      * @param original the site that is certain to stay the original, or null.
+     * @param yieldsToForce false if a forced take-over would only do harm.
      */
-    private record Obstacle(String reason, String original) {}
+    private record Obstacle(String reason, String original, boolean yieldsToForce) {
+        Obstacle(final String reason, final String original) {
+            this(reason, original, true);
+        }
+    }
 
     private final SiteStream stream;
     private State phase = State.IDLE;
@@ -197,7 +203,14 @@ final class Succession {
         if ((phase == State.ASKING && !pending.isForced()) ? !isStalled : canvass.awaitsAnswers()) {
             return null;
         }
-        return new Obstacle("the original is unreachable, or no peer of this site is the original", null);
+        return new Obstacle(
+                "the original is unreachable, or no peer of this site is the original"
+                        + stream.site.links.stream()
+                                .filter(link -> link.sink().failure() != null)
+                                .map(link -> " (" + link.peer() + ": "
+                                        + PrintableText.of(link.sink().failure()) + ")")
+                                .collect(Collectors.joining()),
+                null);
     }
 
     /** The site asks only an original that has answered, because the grant must be able to come back. */
@@ -210,14 +223,12 @@ final class Succession {
                             + fault,
                     null);
         }
-        // Streams that move together follow their list, which can have been forced here.
-        if (!stream.site.options.listens()
-                && !pending.isForced()
-                && (stream.site.ownership == null || stream.isList())) {
-            return new Obstacle(
-                    "this site does not listen, so no other site could follow it. Give it an address", name);
-        }
         final boolean hasAnswered = stream.hasAnswered(original.via());
+        // Streams that move together follow their list, which can have been forced here.
+        if (hasAnswered && !stream.site.options.listens() && (stream.site.ownership == null || stream.isList())) {
+            return new Obstacle(
+                    "this site does not listen, so no other site could follow it. Give it an address", name, false);
+        }
         if (phase == State.ASKING && pending.id().equals(original.report().refused())) {
             return new Obstacle(
                     "the original at " + name + " " + original.report().refusal(), name);
@@ -260,7 +271,7 @@ final class Succession {
         final String refusal = fault != null
                 ? "this site cannot store the frames of the other sites, because " + fault.reason()
                         + ". Correct that, or promote another site"
-                : pending.isForced() ? takeOver(obstacle) : obstacle.reason();
+                : pending.isForced() && obstacle.yieldsToForce() ? takeOver(obstacle) : obstacle.reason();
         if (refusal != null) {
             final String answer = refusal + ". " + whereabouts(obstacle)
                     + (pending.isForced() || fault != null || obstacle.original() != null
