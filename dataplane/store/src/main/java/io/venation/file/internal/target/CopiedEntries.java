@@ -54,7 +54,6 @@ public final class CopiedEntries {
     private final AttributeLosses losses = new AttributeLosses();
     private NameFolding folding = NameFolding.NONE;
     private boolean hasFailedWrite;
-    private long equalCount;
     private long droppedCount;
     private long droppedBytes;
 
@@ -190,8 +189,7 @@ public final class CopiedEntries {
     }
 
     /** Records a verified file. {@code stamp} and {@code state} can be null. */
-    public void onFile(final byte[] relative, final byte[] stamp, final EntryState state, final boolean wasEqual) {
-        equalCount += wasEqual ? 1 : 0;
+    public void onFile(final byte[] relative, final byte[] stamp, final EntryState state) {
         keep(relative, state);
         if (state != null && options.hasHardLinks) {
             verified.put(key(relative), key(state));

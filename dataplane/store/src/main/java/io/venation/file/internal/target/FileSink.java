@@ -336,7 +336,7 @@ public final class FileSink {
     /** Passes the result to the tree, on its thread. */
     void report() {
         if (isPlaced) {
-            entries.onFile(relative, stamp, state, writer == null);
+            entries.onFile(relative, stamp, state);
             if (replacesDirectory) {
                 entries.list(relative);
             }

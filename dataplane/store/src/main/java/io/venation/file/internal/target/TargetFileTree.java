@@ -314,7 +314,7 @@ public final class TargetFileTree implements AutoCloseable {
                 || there.changed().isBefore(since.toInstant())) {
             return false;
         }
-        entries.onFile(relative, null, there, false);
+        entries.onFile(relative, null, there);
         return true;
     }
 

@@ -49,7 +49,6 @@ public final class CommitTracker {
         ACKNOWLEDGED
     }
 
-    private static final BooleanSupplier NEVER = () -> false;
     private static final int MARK_COUNT = 4_096;
     private static final long SHORTEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -286,7 +285,7 @@ public final class CommitTracker {
 
     /** Waits while an offer lacks its acknowledgement, at most for a time. */
     public Outcome await(final long ticket, final long timeoutNs) throws InterruptedException {
-        return await(Goal.ACKNOWLEDGED, ticket, timeoutNs, NEVER);
+        return await(Goal.ACKNOWLEDGED, ticket, timeoutNs, () -> false);
     }
 
     /** Waits while an offer is pending, at most for a time. The thread that cancels the wait must then unpark this one. */
