@@ -184,7 +184,7 @@ public final class CopiedEntries {
                 || !index.confirm(indexPath(relative), stamp, state)) {
             return false;
         }
-        onFile(relative, null, state, false);
+        onFile(relative, null, state);
         return true;
     }
 
