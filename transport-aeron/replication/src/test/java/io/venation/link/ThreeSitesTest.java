@@ -390,8 +390,22 @@ final class ThreeSitesTest extends LinkSites {
     }
 
     @Test
+    void shouldRefuseASwitchoverFromAnOriginalWithoutAPeer() throws Exception {
+        copyToB();
+        start("b", "a");
+        final String refusal =
+                assertThrows(IllegalStateException.class, () -> promote("b", false)).getMessage();
+
+        assertTrue(refusal.contains("the original at a has no peer"), refusal);
+        write("a/s", texts("y", 2));
+        until(() -> has("b", 5));
+    }
+
+    @Test
     void shouldWarnIfTheFormerOriginalCannotFollow() throws Exception {
         copyToB();
+        stop("a");
+        start("a", "c");
         start("b", "a");
         final Promotion.Result result = promote("b", false);
 

@@ -133,6 +133,8 @@ final class Handover {
                     asker,
                     "does not allow it. Give this site the permission promote:" + PrintableText.of(stream.name)
                             + " there");
+        } else if (stream.site.links.isEmpty() && (stream.site.ownership == null || stream.isList())) {
+            refuse(asker, "has no peer, so it could not follow this site. Give it this site as a peer");
         } else if (control.expectedEnd() > control.durable()
                 || control.damaged() >= asker.journal().durable()) {
             refuse(asker, "has damaged frames that this site lacks. Run `venation link verify` there");

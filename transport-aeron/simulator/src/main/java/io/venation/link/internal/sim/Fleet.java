@@ -241,7 +241,8 @@ final class Fleet {
         if (world.plans(30)) {
             host.alsoListed.add(host);
         }
-        world.trace(host + " lists " + world.listed(host));
+        host.listens = !(world.has(LinkFault.NO_LISTEN) && isCopy(host) && !host.creates && world.plans(50));
+        world.trace(host + " lists " + world.listed(host) + (host.listens ? "" : ", and does not listen"));
     }
 
     private void cutOneWay(final Host copy) {
@@ -292,11 +293,12 @@ final class Fleet {
         at(soon(300), () -> promote(host, isForced));
     }
 
-    /** Starts all services with complete lists of peers. Needless entries stay. */
+    /** Starts all services with addresses and complete lists of peers. Needless entries stay. */
     void end() {
         endMs = world.nowMs();
         for (final Host host : world.hosts) {
             host.downUntilMs = 0;
+            host.listens = true;
             host.unlisted.clear();
         }
     }

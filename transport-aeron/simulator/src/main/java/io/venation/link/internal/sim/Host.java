@@ -44,6 +44,9 @@ final class Host {
     /** Needless entries in that list: its own address, and retired sites. */
     final Set<Host> alsoListed = new LinkedHashSet<>();
 
+    /** False if its service only connects to its peers. */
+    boolean listens = true;
+
     /** Its service does not start before this time. */
     long downUntilMs;
 

@@ -49,7 +49,9 @@ public enum LinkFault {
     /** The arbiter loses its record. */
     LOST_RECORD,
     /** Groups commit positions at each site that considers itself the original, as Kafka's consumers do. */
-    GROUPS;
+    GROUPS,
+    /** A copy whose list of peers changes can also stop listening. */
+    NO_LISTEN;
 
     /** Returns whether this kind changes how the sites and the operator react, and has no time of its own. */
     boolean isHabit() {

@@ -83,6 +83,7 @@ final class Links {
         for (final ServiceProgram service : host.running(ServiceProgram.class)) {
             if ((service.rewinds ? !mayRewind : rewinds)
                     || (restarts && !service.restarts)
+                    || service.listens != host.listens
                     || !service.peers.equals(world.listed(host))) {
                 service.stop();
             }

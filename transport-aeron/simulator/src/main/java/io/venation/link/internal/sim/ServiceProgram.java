@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 final class ServiceProgram extends Program {
     final boolean rewinds;
     final boolean restarts;
+    final boolean listens;
     final List<Host> peers;
 
     private SiteStreams site;
@@ -23,6 +24,7 @@ final class ServiceProgram extends Program {
         super(world, host, "run" + (rewinds ? " --rewind" : "") + (restarts ? " --restart" : ""));
         this.rewinds = rewinds;
         this.restarts = restarts;
+        listens = host.listens;
         peers = world.listed(host);
     }
 
@@ -38,7 +40,7 @@ final class ServiceProgram extends Program {
                 new SiteStreams.Options(
                         host.name,
                         new AllIn(),
-                        true,
+                        listens,
                         host.creates,
                         rewinds,
                         restarts,
@@ -50,7 +52,9 @@ final class ServiceProgram extends Program {
                         .map(peer -> new SiteStreams.Peer(
                                 world.hasKeys ? peer.name : peer.address, world.network.dialer(this, peer)))
                         .toList()));
-        world.network.listen(this, site.source()::accept);
+        if (listens) {
+            world.network.listen(this, site.source()::accept);
+        }
     }
 
     private final class AllIn implements StreamDirectories {
