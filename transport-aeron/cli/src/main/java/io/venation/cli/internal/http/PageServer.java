@@ -45,12 +45,10 @@ public final class PageServer implements AutoCloseable {
     public static final int DEFAULT_PORT = 40_980;
 
     private static final int OK = 200;
-    private static final int NOT_MODIFIED = 304;
     private static final int BAD_REQUEST = 400;
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
     private static final int NOT_ALLOWED = 405;
-    private static final int PRECONDITION_FAILED = 412;
     private static final int UNAVAILABLE = 503;
     private static final String ORIGINAL = "/original";
     private static final String TEXT = "text/plain; charset=utf-8";
@@ -244,10 +242,10 @@ public final class PageServer implements AutoCloseable {
                 final boolean isReady = health != null && health.isReady();
                 send(exchange, isReady ? OK : UNAVAILABLE, isReady ? "ready" : "the link starts, hangs or ends");
             } else if (isLocal && "/status".equals(path)) {
-                sendContent(exchange, "application/json; charset=utf-8", status().getBytes(UTF_8));
+                send(exchange, OK, "application/json; charset=utf-8", status().getBytes(UTF_8));
             } else if (isLocal && "/".equals(path)) {
                 try (InputStream page = PageServer.class.getResourceAsStream("status.html")) {
-                    sendContent(exchange, "text/html; charset=utf-8", page.readAllBytes());
+                    send(exchange, OK, "text/html; charset=utf-8", page.readAllBytes());
                 }
             } else {
                 send(
@@ -269,7 +267,7 @@ public final class PageServer implements AutoCloseable {
                         : PrometheusTextFormatWriter.create();
         final ByteArrayOutputStream text = new ByteArrayOutputStream();
         writer.write(text, new PrometheusMetrics(metrics).collect());
-        sendContent(exchange, writer.getContentType(), text.toByteArray());
+        send(exchange, OK, writer.getContentType(), text.toByteArray());
     }
 
     private String status() {
@@ -277,20 +275,6 @@ public final class PageServer implements AutoCloseable {
                 @Json.Inline Object first, @Json.Inline Object later) {}
         return StatusJson.of(
                 content.command(), metrics.read(), new Details(content.details().get(), laterDetails.get()));
-    }
-
-    private static void sendContent(final HttpExchange exchange, final String type, final byte[] bytes)
-            throws IOException {
-        switch (Preconditions.of(exchange.getRequestHeaders(), "")) {
-            case MET -> send(exchange, OK, type, bytes);
-            case FAILED -> send(exchange, PRECONDITION_FAILED, "this page has no ETag. Omit If-Match");
-            case NOT_MODIFIED -> {
-                try (exchange) {
-                    exchange.getResponseHeaders().set("Cache-Control", "no-store");
-                    exchange.sendResponseHeaders(NOT_MODIFIED, -1);
-                }
-            }
-        }
     }
 
     private static void send(final HttpExchange exchange, final int code, final String text) throws IOException {

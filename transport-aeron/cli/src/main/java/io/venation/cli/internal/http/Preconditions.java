@@ -21,7 +21,7 @@ enum Preconditions {
     /**
      * Evaluates {@code If-Match} and {@code If-None-Match} for existing content.
      *
-     * @param tag strong entity tag of the content, with its quotes; empty if it has none.
+     * @param tag strong entity tag of the content, with its quotes.
      */
     static Preconditions of(final Headers request, final String tag) {
         final List<String> required = request.get("If-Match");

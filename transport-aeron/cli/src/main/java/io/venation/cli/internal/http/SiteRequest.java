@@ -12,15 +12,15 @@ import io.venation.object.ByteName;
 import io.venation.object.DirectoryEntry;
 import io.venation.object.ObjectReader;
 import io.venation.receipt.Digest;
-import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.net.URLConnection;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
@@ -227,8 +227,6 @@ final class SiteRequest {
             return;
         }
         final ObjectReader file = reader.file(root);
-        final String byName = ContentType.of(name);
-        final String type = byName == null ? ContentType.of(sample(file)) : byName;
         final boolean canBePart = exchange.getRequestMethod().equals("GET") && Preconditions.allowsRange(request, tag);
         final ByteRange part = canBePart ? ByteRange.parse(request.getFirst("Range"), file.length()) : null;
         if (part != null && part.end() <= part.start()) {
@@ -242,7 +240,7 @@ final class SiteRequest {
         read(file, position, range.end(), block);
         setCaching(tag);
         headers.set("Accept-Ranges", "bytes");
-        headers.set("Content-Type", type);
+        headers.set("Content-Type", contentType(name));
         if (part != null) {
             headers.set("Content-Range", "bytes " + part.start() + "-" + (part.end() - 1) + "/" + file.length());
         }
@@ -278,10 +276,14 @@ final class SiteRequest {
         };
     }
 
-    private static byte[] sample(final ObjectReader file) throws IOException {
-        final ByteArrayOutputStream sample = new ByteArrayOutputStream();
-        file.transferTo(0, ContentType.SAMPLE_LENGTH, Channels.newChannel(sample));
-        return sample.toByteArray();
+    /** Returns the media type for the extension of a name. The content never decides whether a browser runs a file. */
+    private static String contentType(final String name) {
+        // The JDK would cut the name at # or ?. It lacks mjs, and browsers refuse a module that has another type.
+        final String extension = name.matches("(?s).*\\.\\w+") ? name.substring(name.lastIndexOf('.')) : "";
+        final String type = Objects.requireNonNullElse(
+                URLConnection.guessContentTypeFromName(extension.equalsIgnoreCase(".mjs") ? ".js" : extension),
+                "application/octet-stream");
+        return type.startsWith("text/") ? type + "; charset=utf-8" : type;
     }
 
     /** Reads the next bytes into a block: as many as fit, but none from {@code end} on. */

@@ -316,9 +316,9 @@ final class GatewayTest {
         "/a.mjs, text/javascript; charset=utf-8",
         "/a.json, application/json",
         "/a.svg, image/svg+xml",
-        "/a.md, text/plain; charset=utf-8",
-        "/a.woff2, font/woff2",
-        "/LICENSE, text/plain; charset=utf-8",
+        "/a.md, text/markdown; charset=utf-8",
+        "/a.woff2, application/octet-stream",
+        "/LICENSE, application/octet-stream",
         "/data, application/octet-stream",
         "/empty.txt, text/plain; charset=utf-8"
     })
@@ -550,14 +550,12 @@ final class GatewayTest {
     }
 
     @Test
-    void shouldAnswerHeadAndPreconditionsForTheStatus() throws IOException {
+    void shouldAnswerHeadForTheStatus() throws IOException {
         for (final String target : List.of("/", "/status", "/metrics")) {
             final Response head = request("HEAD", "localhost", target);
             assertStatus(200, head);
             assertEquals("", head.text());
             assertEquals(request("GET", "localhost", target).header("Content-Type"), head.header("Content-Type"));
-            assertStatus(412, request("GET", "localhost", target, "If-Match: \"old\""));
-            assertStatus(304, request("GET", "localhost", target, "If-None-Match: *"));
             assertEquals("GET, HEAD", request("DELETE", "localhost", target).header("Allow"));
         }
     }
