@@ -74,7 +74,7 @@ class VenationMainTest {
             {"--no-such-option"},
             {"no-such-command"},
             {"hash", "--no-such-option"},
-            {"hash", "--length"},
+            {"hash", "--suite"},
             {"hash", "--kernel", "quantum"},
             {"receive", "--into", "inbox", "--kernel", "quantum"},
             {"doctor", "argument"}
@@ -119,12 +119,12 @@ class VenationMainTest {
     void shouldTakeArgumentsThatLookLikeArgumentFilesAsTheyAre() {
         final CommandRun run = CommandRun.of("hash", "@no-such-file");
         assertEquals(1, run.exitCode());
-        assertEquals("venation: @no-such-file: No such file or directory (os error 2)\n", run.err());
+        assertEquals("venation: @no-such-file: No such file or directory\n", run.err());
     }
 
     @Test
     void shouldShowStackTracesOnlyWhenVerbose() {
-        final String line = "venation: no-such-sums: No such file or directory (os error 2)\n";
+        final String line = "venation: no-such-sums: No such file or directory\n";
         assertEquals(line, CommandRun.of("hash", "-c", "no-such-sums").err());
         final String verbose =
                 CommandRun.of("hash", "-c", "no-such-sums", "--verbose").err();

@@ -5,15 +5,19 @@ import io.venation.cli.internal.option.KernelName;
 import io.venation.cli.internal.option.SuiteName;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.process.VenationCommand;
-import io.venation.hashing.Blake3;
+import io.venation.cli.internal.text.OsError;
 import io.venation.hashing.DigestAlgorithm;
-import io.venation.hashing.FrameKernels;
 import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -21,10 +25,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Implements {@code venation hash}, with the options and the output of b3sum and of {@code sha3sum -a 256}. */
+/** Implements {@code venation hash}, which writes and checks the lists of b3sum and of {@code sha3sum -a 256}. */
 @Command(
         name = "hash",
-        description = "Print or check BLAKE3 sums as b3sum does, or SHA3-256 sums as sha3sum -a 256 does.",
+        description = "Print or check BLAKE3 or SHA3-256 sums, in the format of b3sum and sha3sum -a 256.",
         footer = {"", "Examples:", "  venation hash docs/* > sums", "  venation hash --check sums"})
 public final class HashCommand implements VenationCommand {
     private static final String STANDARD_INPUT = "-";
@@ -36,7 +40,7 @@ public final class HashCommand implements VenationCommand {
             paramLabel = "FILE",
             description =
                     "Files to hash, or with --check files of sums. Without a FILE, or for -, read standard input.")
-    private List<String> files = List.of();
+    private List<String> files = List.of(STANDARD_INPUT);
 
     @Option(
             names = "--suite",
@@ -54,36 +58,6 @@ public final class HashCommand implements VenationCommand {
             description = "Kernels that compute BLAKE3 (default ${DEFAULT-VALUE}).")
     private String kernel;
 
-    @Option(names = "--keyed", description = "Compute keyed hashes. The key is 32 raw bytes on standard input.")
-    private boolean keyed;
-
-    @Option(
-            names = "--derive-key",
-            paramLabel = "CONTEXT",
-            description = "Derive keys from the files for this context.")
-    private String context;
-
-    @Option(
-            names = {"-l", "--length"},
-            paramLabel = "LEN",
-            description = "Length of the output in bytes (default 32).")
-    private Long length;
-
-    @Option(
-            names = "--num-threads",
-            paramLabel = "NUM",
-            description = "Maximum number of threads (default and 0: one per core).")
-    private int threads;
-
-    @Option(names = "--no-mmap", description = "Use one thread. The name is b3sum's; this command never maps files.")
-    private boolean noMmap;
-
-    @Option(names = "--no-names", description = "Omit the file names.")
-    private boolean noNames;
-
-    @Option(names = "--raw", description = "Write the output as raw bytes instead of hex. Takes one FILE.")
-    private boolean raw;
-
     @Option(
             names = {"-c", "--check"},
             description = "Read sums from the files and check them.")
@@ -92,112 +66,94 @@ public final class HashCommand implements VenationCommand {
     @Option(names = "--quiet", description = "With --check: print only failures.")
     private boolean quiet;
 
+    private Console console;
+    private InputHasher hasher;
+
     /** Creates the command for {@code ServiceLoader}. */
     public HashCommand() {}
 
     @Override
-    public Integer call() throws IOException {
-        checkUsage();
-        final Console console = Console.of(spec);
-        final SumFormat format = suite == DigestAlgorithm.BLAKE3 ? new B3sumFormat() : new Sha3sumFormat();
-        final InputHasher hasher = new InputHasher(digest(console), noMmap ? 1 : threadCount());
-        final List<String> names = files.isEmpty() ? List.of(STANDARD_INPUT) : files;
+    public Integer call() {
+        if (quiet && !check) {
+            throw new ParameterException(spec.commandLine(), "--quiet needs --check");
+        }
+        console = Console.of(spec);
+        hasher = new InputHasher(suite, KernelName.select(kernel));
         boolean ok = true;
-        for (final String name : names) {
-            ok &= check ? check(format, hasher, name, console) : print(format, hasher, name, console);
+        for (final String name : files) {
+            ok &= check ? checkList(name) : print(name);
         }
         return ok ? VenationMain.EXIT_OK : VenationMain.EXIT_FAILURE;
     }
 
-    private void checkUsage() {
-        final boolean sha3 = suite == DigestAlgorithm.SHA3_256;
-        refuse(keyed && context != null, "Use either --keyed or --derive-key, not both");
-        refuse(keyed && files.isEmpty(), "--keyed needs a FILE, because it reads the key from standard input");
-        refuse(raw && files.size() > 1, "--raw takes one FILE");
-        refuse(check && (keyed || context != null), "--check cannot be combined with --keyed or --derive-key");
-        refuse(check && length != null, "--check cannot be combined with --length");
-        refuse(check && (raw || noNames), "--check cannot be combined with --raw or --no-names");
-        refuse(quiet && !check, "--quiet needs --check");
-        refuse(
-                sha3 && (keyed || context != null || length != null),
-                "--suite sha3 cannot be combined with --keyed, --derive-key or --length");
-        refuse(length != null && length < 0, "--length=" + length + ": must be at least 0");
-        refuse(threads < 0, "--num-threads=" + threads + ": must be at least 0");
-    }
-
-    private void refuse(final boolean condition, final String message) {
-        if (condition) {
-            throw new ParameterException(spec.commandLine(), message);
-        }
-    }
-
-    private int threadCount() {
-        return threads == 0 ? Runtime.getRuntime().availableProcessors() : threads;
-    }
-
-    private InputDigest digest(final Console console) throws IOException {
-        if (suite == DigestAlgorithm.SHA3_256) {
-            return InputDigest.sha3();
-        }
-        final FrameKernels kernels = KernelName.select(kernel);
-        if (keyed) {
-            return InputDigest.blake3(Blake3.keyed(kernels, key(console)));
-        }
-        return InputDigest.blake3(context == null ? Blake3.hasher(kernels) : Blake3.deriveKey(kernels, context));
-    }
-
-    private static byte[] key(final Console console) throws IOException {
-        final ByteBuffer bytes = ByteBuffer.allocate(Blake3.KEY_LENGTH + 1);
-        while (bytes.hasRemaining() && console.in().read(bytes) >= 0) {
-            // read to the end of the input, or one byte more than the key
-        }
-        if (!bytes.hasRemaining()) {
-            throw new CommandFailure("read more than " + Blake3.KEY_LENGTH + " key bytes from stdin");
-        }
-        if (bytes.position() < Blake3.KEY_LENGTH) {
-            throw new CommandFailure(
-                    "expected " + Blake3.KEY_LENGTH + " key bytes from stdin, found " + bytes.position());
-        }
-        return Arrays.copyOf(bytes.array(), Blake3.KEY_LENGTH);
-    }
-
-    private HashInput input(final String name, final Console console) throws IOException {
-        return name.equals(STANDARD_INPUT) ? HashInput.of(console.in()) : HashInput.open(name);
-    }
-
-    private boolean print(final SumFormat format, final InputHasher hasher, final String name, final Console console) {
-        final InputDigest digest;
+    private boolean print(final String name) {
         try {
-            digest = hash(hasher, name, console);
+            Terminal.exactLine(console, hash(name).text());
+            return true;
         } catch (final IOException e) {
-            console.error(name + ": " + format.reason(e));
+            console.error(OsError.of(name, e));
             return false;
         }
-        final long outputLength = length == null ? Blake3.HASH_LENGTH : length;
-        if (raw) {
-            digest.output(outputLength, console::write);
-        } else {
-            format.print(digest, outputLength, noNames ? null : name, console);
-        }
-        return true;
     }
 
-    private boolean check(final SumFormat format, final InputHasher hasher, final String name, final Console console) {
-        try (HashInput input = input(name, console)) {
-            final TypedText lines = SumFormat.lines(input, name);
-            return format.check(
-                    name, lines, quiet, file -> hash(hasher, file, console).sum(), console);
+    private boolean checkList(final String name) {
+        try {
+            if (name.equals(STANDARD_INPUT)) {
+                return checkLines(Channels.newInputStream(console.in()), name);
+            }
+            try (InputStream list = Files.newInputStream(Path.of(name))) {
+                return checkLines(list, name);
+            }
         } catch (final IOException e) {
-            throw new CommandFailure(name + ": " + format.reason(e), e);
+            throw new CommandFailure(OsError.of(name, e), e);
         }
     }
 
-    private InputDigest hash(final InputHasher hasher, final String name, final Console console) throws IOException {
-        if (keyed && name.equals(STANDARD_INPUT)) {
-            throw new IOException("Cannot open `-` in keyed mode");
+    private boolean checkLines(final InputStream list, final String name) throws IOException {
+        final TypedText lines = new TypedText(list, name, SumLine.LINE_BREAK);
+        boolean ok = true;
+        boolean hasEntry = false;
+        for (TypedText.Line line = lines.next(); line != null; line = lines.next()) {
+            if (!line.text().isEmpty()) {
+                hasEntry = true;
+                ok &= checkLine(line);
+            }
         }
-        try (HashInput input = input(name, console)) {
-            return hasher.hash(input);
+        if (!hasEntry) {
+            throw new IOException("contains no sums, so nothing was checked. Check the command that has written it");
+        }
+        return ok;
+    }
+
+    private boolean checkLine(final TypedText.Line line) {
+        final Optional<SumLine> parsed = SumLine.parse(line.exact());
+        if (parsed.isEmpty()) {
+            console.error(line.problem("must be 64 hexadecimal digits, two spaces and a name with valid escapes"));
+            return false;
+        }
+        final SumLine listed = parsed.get();
+        try {
+            final boolean isEqual = hash(listed.name()).equals(listed);
+            if (!isEqual || !quiet) {
+                Terminal.exactLine(console, listed.result(isEqual ? "OK" : "FAILED"));
+            }
+            return isEqual;
+        } catch (final IOException e) {
+            Terminal.exactLine(console, listed.result("FAILED (" + OsError.of(e) + ")"));
+            if (!listed.name().equals(TypedText.strip(listed.name()))) {
+                console.error(
+                        line.problem("the name starts or ends with a space. Remove it, unless it belongs to the name"));
+            }
+            return false;
+        }
+    }
+
+    private SumLine hash(final String name) throws IOException {
+        if (name.equals(STANDARD_INPUT)) {
+            return SumLine.of(hasher.hashStream(console.in()), name);
+        }
+        try (FileChannel file = FileChannel.open(Path.of(name))) {
+            return SumLine.of(hasher.hashFile(file), name);
         }
     }
 }

@@ -1,10 +1,15 @@
 package io.venation.cli.internal.command.hash;
 
 import io.venation.hashing.Blake3;
+import io.venation.hashing.DigestAlgorithm;
+import io.venation.hashing.FrameKernels;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.ReadableByteChannel;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 
 /**
  * Hashes inputs one after another. BLAKE3 hashes files from 1 MiB with several threads. One thread calls.
@@ -12,35 +17,58 @@ import java.nio.channels.FileChannel;
  * <p>Files are read, not mapped. If a mapped file shrinks, a kernel that reads beyond its end crashes the process.
  * Reading into a buffer that stays in the cache takes 10 % longer.
  */
-public final class InputHasher {
+final class InputHasher {
     private static final int BUFFER_LENGTH = 1 << 17;
     private static final long SUBTREES_LENGTH_MIN = 1 << 20;
 
-    private final InputDigest digest;
-    private final int threads;
+    private final DigestAlgorithm algorithm;
+    private final Blake3 blake3;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_LENGTH);
     private final MemorySegment segment = MemorySegment.ofBuffer(buffer);
 
-    public InputHasher(final InputDigest digest, final int threads) {
-        this.digest = digest;
-        this.threads = threads;
+    InputHasher(final DigestAlgorithm algorithm, final FrameKernels kernels) {
+        this.algorithm = algorithm;
+        blake3 = Blake3.hasher(kernels);
     }
 
-    /** Hashes the rest of an input. The returned digest is valid until the next call. */
-    public InputDigest hash(final HashInput input) throws IOException {
-        digest.reset();
-        if (input.file() != null && digest instanceof InputDigest.Blake3Digest(Blake3 blake3)) {
-            final FileChannel file = input.file();
-            final long length = file.size();
-            if (length >= SUBTREES_LENGTH_MIN) {
-                blake3.updateParallel((position, target) -> readFully(file, position, target), length, threads);
-                file.position(length);
+    /** Returns the sum of the rest of a stream. */
+    byte[] hashStream(final ReadableByteChannel input) throws IOException {
+        blake3.reset();
+        return finish(input);
+    }
+
+    /** Returns the sum of a file. */
+    byte[] hashFile(final FileChannel file) throws IOException {
+        blake3.reset();
+        final long length = file.size();
+        if (algorithm == DigestAlgorithm.BLAKE3 && length >= SUBTREES_LENGTH_MIN) {
+            final int threads = Runtime.getRuntime().availableProcessors();
+            blake3.updateParallel((position, target) -> readFully(file, position, target), length, threads);
+            file.position(length);
+        }
+        return finish(file);
+    }
+
+    private byte[] finish(final ReadableByteChannel input) throws IOException {
+        if (algorithm == DigestAlgorithm.SHA3_256) {
+            return sha3(input);
+        }
+        while (input.read(buffer.clear()) >= 0) {
+            blake3.update(segment.asSlice(0, buffer.position()));
+        }
+        return blake3.digest();
+    }
+
+    private byte[] sha3(final ReadableByteChannel input) throws IOException {
+        try {
+            final MessageDigest sha3 = MessageDigest.getInstance("SHA3-256");
+            while (input.read(buffer.clear()) >= 0) {
+                sha3.update(buffer.flip());
             }
+            return sha3.digest();
+        } catch (final NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
         }
-        while (input.channel().read(buffer.clear()) >= 0) {
-            digest.update(segment.asSlice(0, buffer.position()));
-        }
-        return digest;
     }
 
     /** Fills the target with the bytes of the file from {@code position}. */
