@@ -3,11 +3,12 @@ package io.venation.cli;
 import io.venation.cli.internal.option.ConfigFile;
 import io.venation.cli.internal.option.PathArgument;
 import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.CommandGroup;
 import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.RawText;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.process.VenationCommand;
-import io.venation.cli.internal.text.OsError;
+import io.venation.file.internal.Failures;
 import io.venation.hashing.Kernels;
 import io.venation.internal.MissingFlagsException;
 import io.venation.nativehash.internal.ProcessDirectory;
@@ -29,11 +30,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.IVersionProvider;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 
 /**
  * Implements the {@code venation} command. It finds the subcommands, runs one, and converts its result into an exit
@@ -57,7 +56,7 @@ import picocli.CommandLine.Spec;
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {" 0:done", " 1:the work failed", " 2:invalid command line", " 3:a copy lacks the listed entries"
         })
-public final class VenationMain implements Runnable {
+public final class VenationMain extends CommandGroup {
     /** The work is done. */
     public static final int EXIT_OK = 0;
     /** The work failed. */
@@ -91,9 +90,6 @@ public final class VenationMain implements Runnable {
             scope = ScopeType.INHERIT,
             description = "Settings for streams: default, low-latency, small, or a profile of `venation tune`.")
     private String profile;
-
-    @Spec
-    private CommandSpec spec;
 
     private final Console console;
 
@@ -149,14 +145,6 @@ public final class VenationMain implements Runnable {
 
     public Console console() {
         return console;
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(
-                spec.commandLine(),
-                "Missing command: one of "
-                        + String.join(", ", spec.subcommands().keySet()));
     }
 
     private int execute(final String[] args) throws Exception {
@@ -294,7 +282,7 @@ public final class VenationMain implements Runnable {
             case MissingFlagsException failure -> failure.getMessage();
             case UncheckedIOException unchecked -> describe(unchecked.getCause());
             case ExecutionException task when task.getCause() != null -> describe(task.getCause());
-            case FileSystemException failure -> OsError.of(failure.getFile(), failure);
+            case FileSystemException failure -> failure.getFile() + ": " + Failures.reason(failure);
             case IOException failure when failure.getMessage() != null -> failure.getMessage();
             case OutOfMemoryError error -> "out of memory: " + error.getMessage();
             case Throwable _ when Signals.isRequested() -> "interrupted"; // parts of the JVM are gone

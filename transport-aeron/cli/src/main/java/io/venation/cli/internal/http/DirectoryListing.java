@@ -87,8 +87,8 @@ record DirectoryListing(DirectoryReader entries, Digest root) {
             switch (entry) {
                 case final DirectoryEntry.File file -> row(out, link, name, Amount.of(file.length()), entry);
                 case final DirectoryEntry.Directory inner ->
-                    row(out, link + "/" + end, name + "/", count(inner.length()), entry);
-                case final DirectoryEntry.Tree tree -> row(out, "", name, "map, " + count(tree.length()), entry);
+                    row(out, link + "/" + end, name + "/", Amount.count(inner.length(), "entry"), entry);
+                case final DirectoryEntry.Tree tree -> row(out, "", name, "map, " + Amount.count(tree.length(), "entry"), entry);
                 case final DirectoryEntry.Link target ->
                     row(out, link + end, name + " → " + text(target.text()), "", entry);
             }
@@ -105,10 +105,6 @@ record DirectoryListing(DirectoryReader entries, Digest root) {
         final String text = escape(name);
         out.println("<tr><td>" + (link.isEmpty() ? text : "<a href=\"" + link + "\">" + text + "</a>") + "<td>" + size
                 + "<td>" + entry.modified().truncatedTo(ChronoUnit.SECONDS));
-    }
-
-    private static String count(final long count) {
-        return count + (count == 1 ? " entry" : " entries");
     }
 
     /** Decodes a name, and makes characters visible that could change the displayed order. */

@@ -1,7 +1,7 @@
 package io.venation.cli.internal.option;
 
 import io.venation.aeron.ReceiveLimits;
-import io.venation.cli.internal.text.OsError;
+import io.venation.file.internal.Failures;
 import io.venation.session.SessionEndpoint;
 import io.venation.tuning.internal.Setting;
 import io.venation.tuning.internal.TypedText;
@@ -113,8 +113,7 @@ public final class ConfigFile {
         try {
             lines = TypedText.read(Path.of(file), LENGTH_LIMIT);
         } catch (final IOException | IllegalArgumentException e) {
-            throw new ParameterException(
-                    command, e instanceof final IOException io ? OsError.of(file, io) : file + ": " + e.getMessage());
+            throw new ParameterException(command, file + ": " + Failures.reason(e));
         }
         final List<String> options = new ArrayList<>();
         final List<String> errors = new ArrayList<>();

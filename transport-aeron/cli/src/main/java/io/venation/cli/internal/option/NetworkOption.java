@@ -3,6 +3,7 @@ package io.venation.cli.internal.option;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.internal.encryption.ChannelKeys;
 import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.text.Amount;
 import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
 import io.venation.security.internal.CipherWarmUp;
@@ -204,7 +205,7 @@ public final class NetworkOption {
             return "";
         }
         final int count = keys.trusted().nodes().size();
-        return " " + preposition + " " + count + " trusted node" + (count == 1 ? "" : "s")
+        return " " + preposition + " " + Amount.count(count, "trusted node")
                 + (count == 0 ? " (to add one: venation keys trust NAME ID" + keys.option() + ")" : "");
     }
 }

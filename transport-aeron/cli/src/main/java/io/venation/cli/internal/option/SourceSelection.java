@@ -1,9 +1,9 @@
 package io.venation.cli.internal.option;
 
 import io.venation.cli.internal.process.Console;
-import io.venation.cli.internal.text.OsError;
 import io.venation.file.Excludes;
 import io.venation.file.SourceOptions;
+import io.venation.file.internal.Failures;
 import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -105,7 +105,7 @@ public final class SourceSelection {
                     .map(line -> checked(line.text(), line::problem))
                     .toList();
         } catch (final IOException e) {
-            throw new ParameterException(spec.commandLine(), EXCLUDE_FROM + " " + OsError.of(list.toString(), e), e);
+            throw new ParameterException(spec.commandLine(), EXCLUDE_FROM + " " + list + ": " + Failures.reason(e), e);
         }
     }
 

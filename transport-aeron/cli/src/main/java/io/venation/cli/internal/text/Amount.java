@@ -16,23 +16,27 @@ public final class Amount {
     public static String moved(final long bytes, final long fileCount, final String what, final double seconds) {
         return String.format(
                 Locale.ROOT,
-                "%s in %,d %s, %s, %.3f s, %s/s",
+                "%s in %s, %s, %.3f s, %s/s",
                 of(bytes),
-                fileCount,
-                fileCount == 1 ? "file" : "files",
+                count(fileCount, "file"),
                 what,
                 seconds,
                 of(Math.round(bytes / Math.max(seconds, 1e-9))));
     }
 
+    /** Formats a number with a noun that is singular: {@code 1 file}, {@code 1,234 files}, {@code 2 entries}. */
+    public static String count(final long count, final String noun) {
+        return String.format(Locale.ROOT, "%,d %s", count, count == 1 ? noun : noun.replaceFirst("y$", "ie") + "s");
+    }
+
     /** Formats a number of frames: {@code 1 frame}, {@code 1,234 frames}. */
     public static String frames(final long count) {
-        return String.format(Locale.ROOT, "%,d %s", count, count == 1 ? "frame" : "frames");
+        return count(count, "frame");
     }
 
     /** Formats a number of messages: {@code 1 message}, {@code 1,234 messages}. */
     public static String messages(final long count) {
-        return String.format(Locale.ROOT, "%,d %s", count, count == 1 ? "message" : "messages");
+        return count(count, "message");
     }
 
     /** Formats a number of bytes with three digits: {@code 999 bytes}, {@code 1.00 kB}, {@code 12.3 MB}. */

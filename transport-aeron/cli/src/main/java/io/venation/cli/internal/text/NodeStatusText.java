@@ -39,10 +39,6 @@ public final class NodeStatusText {
         return StatusJson.of("venation node start", metrics, fields(status, node));
     }
 
-    public static NodeReport fields(final NodeStatus status) {
-        return fields(status, null);
-    }
-
     public static NodeReport fields(final NodeStatus status, final VenationNode node) {
         final List<BlockedPorts> blocked = node == null ? List.of() : node.blockedPorts();
         return new NodeReport(

@@ -4,7 +4,6 @@ import io.venation.cli.VenationMain;
 import io.venation.cli.internal.process.Console;
 import io.venation.file.OmittedEntries;
 import java.util.List;
-import java.util.Locale;
 
 /** Reports the entries that a command has not copied: on standard error, in JSON and in the exit code. */
 public final class OmissionReport {
@@ -49,7 +48,7 @@ public final class OmissionReport {
         }
         final long uncopiedCount = omitted.failedCount() - omitted.failedDeletionCount();
         if (uncopiedCount > 0) {
-            console.error("incomplete: " + count(uncopiedCount)
+            console.error("incomplete: " + Amount.count(uncopiedCount, "entry")
                     + " not copied. Remove the cause and run the command again, or " + remedy);
         }
         if (omitted.failedDeletionCount() > 0) {
@@ -61,12 +60,7 @@ public final class OmissionReport {
     /** Warns if a stored object lacks entries of its source. */
     public static void warnIfIncomplete(final Console console, final String object, final long failedCount) {
         if (failedCount > 0) {
-            console.error(object + " is incomplete: " + count(failedCount) + " of its source could not be stored");
+            console.error(object + " is incomplete: " + Amount.count(failedCount, "entry") + " of its source could not be stored");
         }
-    }
-
-    /** Returns a number of entries in words. */
-    public static String count(final long entryCount) {
-        return String.format(Locale.ROOT, "%,d %s", entryCount, entryCount == 1 ? "entry" : "entries");
     }
 }

@@ -97,7 +97,7 @@ final class StoreStatusText {
                         shard -> shard.runningCount() < shard.shard().holders().size());
         final String next;
         if (changing > 0) {
-            next = ". Other nodes are copying " + shards(changing);
+            next = ". Other nodes are copying " + Amount.count(changing, "shard");
         } else if (isGone && store.nodeCount() >= copies) {
             next = ". Others replace a node that has been gone for " + duration(store.graceMs());
         } else {
@@ -124,10 +124,6 @@ final class StoreStatusText {
         return TimeUnit.MINUTES.toMillis(minutes) == ms ? minutes + " min" : ms / 1_000 + " s";
     }
 
-    private static String shards(final long count) {
-        return count + (count == 1 ? " shard" : " shards");
-    }
-
     private static String their(final long count) {
         return count == 1 ? "its" : "their";
     }
@@ -140,13 +136,13 @@ final class StoreStatusText {
                 .filter(shard -> shard.runningCount() == 0)
                 .count();
         if (silent > 0) {
-            warnings.add(shards(silent) + " cannot be read, because all " + their(silent)
+            warnings.add(Amount.count(silent, "shard") + " cannot be read, because all " + their(silent)
                     + " nodes are gone. Start them again");
         }
         final long refusing =
                 store.shards().stream().filter(shard -> !shard.isWritable()).count();
         if (refusing > 0) {
-            warnings.add(shards(refusing) + " cannot store files, because most of " + their(refusing)
+            warnings.add(Amount.count(refusing, "shard") + " cannot store files, because most of " + their(refusing)
                     + " nodes are gone. Start them again, or exclude lost ones for ever: venation node remove NODE");
         }
         if (store.nodeCount() < store.map().copies()) {
@@ -168,7 +164,7 @@ final class StoreStatusText {
             }
         }
         if (!store.losses().isEmpty()) {
-            warnings.add(shards(store.losses().size()) + " can have lost frames, the last at "
+            warnings.add(Amount.count(store.losses().size(), "shard") + " can have lost frames, the last at "
                     + time(Collections.max(store.losses().values()))
                     + ", because most of " + their(store.losses().size())
                     + " nodes were lost. Find the files: venation store verify --store HOST:PORT. If all are there, end this"

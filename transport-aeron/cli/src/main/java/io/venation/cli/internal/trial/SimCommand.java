@@ -5,6 +5,7 @@ import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Progress;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.process.VenationCommand;
+import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.Json;
 import io.venation.link.internal.sim.LinkFault;
 import io.venation.link.internal.sim.LinkSimulation;
@@ -83,7 +84,7 @@ public final class SimCommand implements VenationCommand {
     private static final String LINK = "link";
 
     /** The result of a run of any simulator. The supplier searches for the faults that a failure needs. */
-    private record Run(long seed, String failure, long messageCount, Supplier<Set<? extends Enum<?>>> neededFaults) {}
+    record Run(long seed, String failure, long messageCount, Supplier<Set<? extends Enum<?>>> neededFaults) {}
 
     /** Runs that wait for a core, or for the result of an earlier seed. So a long run does not stop the other cores. */
     private static final int RUNS_PER_CORE = 4;
@@ -157,9 +158,8 @@ public final class SimCommand implements VenationCommand {
         console.line(
                 json
                         ? Json.of(new Passed(true, messages.getCount(), messages.getSum()))
-                        : "%,d run%s with %,d messages, no failure"
-                                .formatted(
-                                        messages.getCount(), messages.getCount() == 1 ? "" : "s", messages.getSum()));
+                        : Amount.count(messages.getCount(), "run") + " with " + Amount.messages(messages.getSum())
+                                + ", no failure");
         return VenationMain.EXIT_OK;
     }
 
@@ -181,17 +181,8 @@ public final class SimCommand implements VenationCommand {
                 () -> simulation.reduce(result).faults());
     }
 
-    /** Returns the lines about a run that has failed, and the one with the fewest faults that still fails. */
-    static List<String> describe(
-            final String scenario,
-            final Simulation.Result result,
-            final Simulation.Result smallest,
-            final boolean asJson) {
-        return describe(
-                scenario, new Run(result.seed(), result.failure(), result.messageCount(), smallest::faults), asJson);
-    }
-
-    private static List<String> describe(final String scenario, final Run result, final boolean asJson) {
+    /** Returns the lines about a run that has failed, with the fewest faults with which it still fails. */
+    static List<String> describe(final String scenario, final Run result, final boolean asJson) {
         final Set<? extends Enum<?>> faults = result.neededFaults().get();
         if (asJson) {
             record Failed(boolean isOk, long seed, String failure, List<String> faults) {}

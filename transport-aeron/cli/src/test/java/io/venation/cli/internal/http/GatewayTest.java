@@ -163,7 +163,7 @@ final class GatewayTest {
                 new PageServer.Content(
                         "venation node start",
                         List.of(new NodeMetrics(node)),
-                        () -> NodeStatusText.fields(node.status().join()),
+                        () -> NodeStatusText.fields(node.status().join(), null),
                         new Gateway(
                                 NAMES::get,
                                 GatewayTest::frame,

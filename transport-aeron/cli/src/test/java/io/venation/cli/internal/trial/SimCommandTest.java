@@ -50,17 +50,19 @@ final class SimCommandTest {
                 .findFirst()
                 .orElseThrow();
         final Simulation.Result smallest = simulation.reduce(failed);
+        final SimCommand.Run run =
+                new SimCommand.Run(failed.seed(), failed.failure(), failed.messageCount(), smallest::faults);
 
         assertLinesMatch(
                 List.of(
                         "seed " + failed.seed() + " fails after [\\d,]+ ms: a restart",
                         "it also fails with these faults alone: [CRASHES]",
                         "repeat it: venation sim nodes --seed " + failed.seed() + " --trace"),
-                SimCommand.describe("nodes", failed, smallest, false));
+                SimCommand.describe("nodes", run, false));
         assertEquals(
                 List.of("CRASHES"),
                 JSON.std
-                        .mapFrom(SimCommand.describe("nodes", failed, smallest, true)
+                        .mapFrom(SimCommand.describe("nodes", run, true)
                                 .getFirst())
                         .get("faults"));
     }

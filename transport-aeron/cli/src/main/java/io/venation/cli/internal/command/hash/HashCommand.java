@@ -7,7 +7,7 @@ import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.process.VenationCommand;
-import io.venation.cli.internal.text.OsError;
+import io.venation.file.internal.Failures;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
@@ -91,7 +91,7 @@ public final class HashCommand implements VenationCommand {
             Terminal.exactLine(console, hash(name).text());
             return true;
         } catch (final IOException e) {
-            console.error(OsError.of(name, e));
+            console.error(name + ": " + Failures.reason(e));
             return false;
         }
     }
@@ -105,7 +105,7 @@ public final class HashCommand implements VenationCommand {
                 return checkLines(list, name);
             }
         } catch (final IOException e) {
-            throw new CommandFailure(OsError.of(name, e), e);
+            throw new CommandFailure(name + ": " + Failures.reason(e), e);
         }
     }
 
@@ -139,7 +139,7 @@ public final class HashCommand implements VenationCommand {
             }
             return isEqual;
         } catch (final IOException e) {
-            Terminal.exactLine(console, listed.result("FAILED (" + OsError.of(e) + ")"));
+            Terminal.exactLine(console, listed.result("FAILED (" + Failures.reason(e) + ")"));
             if (!listed.name().equals(TypedText.strip(listed.name()))) {
                 console.error(
                         line.problem("the name starts or ends with a space. Remove it, unless it belongs to the name"));

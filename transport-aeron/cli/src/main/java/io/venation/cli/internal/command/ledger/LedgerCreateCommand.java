@@ -3,6 +3,7 @@ package io.venation.cli.internal.command.ledger;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.RunningNodeOption;
 import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.NodeReport;
 import io.venation.host.NodeClient;
@@ -82,8 +83,7 @@ public final class LedgerCreateCommand implements Callable<Integer> {
             console.line("ledger " + name + " works. Select it with --ledger " + name);
         }
         if (missingCount > 0) {
-            console.error("the ledger does not exist yet. " + missingCount
-                    + (missingCount == 1 ? " more member" : " more members")
+            console.error("the ledger does not exist yet. " + Amount.count(missingCount, "more member")
                     + " of the main ledger must run the same command");
         }
         return VenationMain.EXIT_OK;

@@ -4,6 +4,7 @@ import io.venation.cli.VenationMain;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Terminal;
+import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.NodeReport;
 import io.venation.cli.internal.text.NodeStatusText;
@@ -102,8 +103,7 @@ public final class LedgerMembersCommand implements Callable<Integer> {
         print(proof, status);
         if (missingCount > 0) {
             Console.of(spec)
-                    .error("nothing has changed yet. " + missingCount
-                            + (missingCount == 1 ? " more member" : " more members")
+                    .error("nothing has changed yet. " + Amount.count(missingCount, "more member")
                             + " must sign the change within an hour. Run at each of them: venation ledger members"
                             + " --approve" + node.arguments());
         }

@@ -7,6 +7,7 @@ import io.venation.aeron.internal.encryption.ChannelKeys;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.text.Amount;
 import io.venation.link.internal.write.SessionMark;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -163,7 +164,7 @@ final class AeronSource implements MessageSource {
 
     @Override
     public String remark() {
-        return gaps.count() == 0 ? "" : "; " + gaps.count() + (gaps.count() == 1 ? " gap" : " gaps") + " reported";
+        return gaps.count() == 0 ? "" : "; " + Amount.count(gaps.count(), "gap") + " reported";
     }
 
     @Override

@@ -9,7 +9,7 @@ import io.aeron.exceptions.RegistrationException;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Signals;
-import io.venation.cli.internal.text.OsError;
+import io.venation.file.internal.Failures;
 import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -87,7 +87,7 @@ final class DriverConnection implements AutoCloseable {
 
     private static String text(final Throwable cause) {
         return cause instanceof IOException io
-                ? OsError.of(io)
+                ? Failures.reason(io)
                 : String.valueOf(cause.getMessage())
                         .replaceAll("(ERROR|FATAL|WARN) - |(\\w+\\.)+\\w+Exception ?: |, errorCodeValue=\\d+", "")
                         .replaceAll("\\s+", " ");

@@ -1,7 +1,7 @@
 package io.venation.cli.internal.command.link;
 
 import io.venation.cli.internal.process.CommandFailure;
-import io.venation.cli.internal.text.OsError;
+import io.venation.file.internal.Failures;
 import io.venation.kafka.internal.KafkaOptions;
 import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
@@ -49,7 +49,7 @@ final class KafkaUsers implements KafkaOptions.Users {
                 users = read();
                 problem = "";
             } catch (final IOException | CommandFailure e) {
-                final String text = e instanceof IOException io ? OsError.of(file.toString(), io) : e.getMessage();
+                final String text = e instanceof IOException io ? file + ": " + Failures.reason(io) : e.getMessage();
                 if (!problem.equals(text)) {
                     problem = text;
                     log.accept("kafka: the users stay as they are: " + text);

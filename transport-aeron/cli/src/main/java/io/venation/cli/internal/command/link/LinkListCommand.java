@@ -2,6 +2,7 @@ package io.venation.cli.internal.command.link;
 
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
+import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.LinkStatusText;
 import io.venation.frame.internal.PrintableText;
@@ -44,10 +45,10 @@ public final class LinkListCommand extends StorageCommand {
             return status.role().label().replace('_', ' ') + " in epoch " + status.epoch()
                     + (status.role() == StreamStatus.Role.COPY
                             ? ""
-                            : ", " + count(status.copyCount(), "copy", "copies"))
+                            : ", " + Amount.count(status.copyCount(), "copy"))
                     + (status.warnings().isEmpty()
                             ? ""
-                            : ", " + count(status.warnings().size(), "warning", "warnings"))
+                            : ", " + Amount.count(status.warnings().size(), "warning"))
                     + (isRunning ? troubles() : ", not running");
         }
 
@@ -67,10 +68,6 @@ public final class LinkListCommand extends StorageCommand {
             return troubledSites().entrySet().stream()
                     .map(site -> ", " + PrintableText.of(site.getKey()) + " " + site.getValue())
                     .collect(Collectors.joining());
-        }
-
-        private static String count(final long count, final String one, final String many) {
-            return count + " " + (count == 1 ? one : many);
         }
 
         Record fields() {

@@ -101,10 +101,7 @@ public final class LinkStatusCommand extends StorageCommand {
                         control.first(),
                         control.written(),
                         control.durable(),
-                        refused == 0
-                                ? ""
-                                : String.format(
-                                        Locale.ROOT, ", %,d datagram%s refused", refused, refused == 1 ? "" : "s")));
+                        refused == 0 ? "" : ", " + Amount.count(refused, "datagram") + " refused"));
         if (control.content() == StreamContent.MESSAGES) {
             try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
                 final Compression compression = reader.compression();
@@ -151,8 +148,7 @@ public final class LinkStatusCommand extends StorageCommand {
         parts.add(status.role().label().replace('_', ' ') + " in epoch " + status.epoch() + " ("
                 + status.epochId().toString().substring(0, 8) + ")");
         if (status.damagedSegments() > 0) {
-            parts.add(status.damagedSegments()
-                    + (status.damagedSegments() == 1 ? " damaged segment" : " damaged segments"));
+            parts.add(Amount.count(status.damagedSegments(), "damaged segment"));
         }
         if (status.missingFrames() > 0) {
             parts.add("at least " + Amount.frames(status.missingFrames()) + " missing");

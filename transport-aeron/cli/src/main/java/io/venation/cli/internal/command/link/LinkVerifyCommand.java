@@ -69,7 +69,7 @@ public final class LinkVerifyCommand extends StorageCommand {
         final List<String> names = consumers.stream().map(ConsumerStatus::name).toList();
         final List<String> damage = new ArrayList<>();
         if (!result.damaged().isEmpty()) {
-            damage.add(segments(result.damaged().size()) + " damaged");
+            damage.add(Amount.count(result.damaged().size(), "segment") + " damaged");
         }
         names.forEach(name -> damage.add("position of consumer " + name + " damaged"));
         console()
@@ -77,12 +77,8 @@ public final class LinkVerifyCommand extends StorageCommand {
                         json()
                                 ? Json.of(new Report(result.frameCount(), repairedCount, result.damaged(), names))
                                 : Amount.frames(result.frameCount()) + " verified, "
-                                        + (repairedCount == 0 ? "" : segments(repairedCount) + " repaired, ")
+                                        + (repairedCount == 0 ? "" : Amount.count(repairedCount, "segment") + " repaired, ")
                                         + (damage.isEmpty() ? "no damage" : String.join(", ", damage)));
-    }
-
-    private static String segments(final int count) {
-        return count + (count == 1 ? " segment" : " segments");
     }
 
     private String advice() throws IOException {

@@ -4,7 +4,7 @@ import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.LinkStatusText;
-import io.venation.cli.internal.text.OsError;
+import io.venation.file.internal.Failures;
 import io.venation.link.internal.write.JournalWriter;
 import io.venation.store.StoreException;
 import java.io.IOException;
@@ -149,7 +149,7 @@ abstract sealed class StreamWriting permits ByteWriting, MessageWriting {
                     return;
                 }
                 if (failure != null) {
-                    throw new CommandFailure(writer.directory + ": the disk has failed: " + OsError.of(failure));
+                    throw new CommandFailure(writer.directory + ": the disk has failed: " + Failures.reason(failure));
                 }
                 if (!Signals.pause(0)) {
                     return;

@@ -8,7 +8,7 @@ import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.process.VenationCommand;
 import io.venation.cli.internal.text.Json;
-import io.venation.cli.internal.text.OsError;
+import io.venation.file.internal.Failures;
 import io.venation.hashing.Kernels;
 import io.venation.host.NodeDirectory;
 import io.venation.nativehash.internal.ProcessDirectory;
@@ -120,7 +120,7 @@ public final class DoctorCommand implements VenationCommand {
         try {
             return PathDoctor.run(server, network);
         } catch (final IOException e) {
-            throw new CommandFailure(OsError.of("--to=" + server, e), e);
+            throw new CommandFailure("--to=" + server + ": " + Failures.reason(e), e);
         }
     }
 
@@ -208,11 +208,11 @@ public final class DoctorCommand implements VenationCommand {
             return DiskCheck.run(place);
         } catch (final IOException e) {
             if (directory != null) {
-                throw new CommandFailure(OsError.of("--dir=" + directory, e), e);
+                throw new CommandFailure("--dir=" + directory + ": " + Failures.reason(e), e);
             }
             return Finding.warning(
                     DiskCheck.NAME,
-                    "not measured: " + OsError.of(place.toString(), e),
+                    "not measured: " + place + ": " + Failures.reason(e),
                     "Give the directory of a store or journal: venation doctor --dir DIR",
                     null);
         }

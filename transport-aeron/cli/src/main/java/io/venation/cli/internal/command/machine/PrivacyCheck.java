@@ -1,6 +1,6 @@
 package io.venation.cli.internal.command.machine;
 
-import io.venation.cli.internal.text.OsError;
+import io.venation.file.internal.Failures;
 import io.venation.host.NodeDirectory;
 import io.venation.internal.PrivateFiles;
 import io.venation.store.internal.StoreLock;
@@ -59,7 +59,7 @@ public final class PrivacyCheck {
         } catch (final IOException e) {
             return Finding.warning(
                     NAME,
-                    "not checked: " + OsError.of(directory.toString(), e),
+                    "not checked: " + directory + ": " + Failures.reason(e),
                     "Run this command as its owner.",
                     null);
         }

@@ -17,11 +17,10 @@ record NetworkUpload(long framesDurable, long framesSent, int copies, int holder
     String text() {
         return String.format(
                 Locale.ROOT,
-                "%s, each durable on at least %d of its %d node%s, %s sent",
+                "%s, each durable on at least %d of its %s, %s sent",
                 Amount.frames(framesDurable),
                 copies,
-                holders,
-                holders == 1 ? "" : "s",
+                Amount.count(holders, "node"),
                 framesSent == 0 ? "nothing" : String.format(Locale.ROOT, "%,d", framesSent));
     }
 }

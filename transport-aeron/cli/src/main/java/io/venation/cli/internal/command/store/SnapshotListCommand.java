@@ -2,6 +2,7 @@ package io.venation.cli.internal.command.store;
 
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.process.Terminal;
+import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.OmissionReport;
 import io.venation.cli.internal.text.OmissionReport.Omissions;
@@ -34,7 +35,7 @@ public final class SnapshotListCommand extends SingleStoreCommand {
             console().line(Json.merged(snapshot, Omissions.of(missingCount)));
         } else {
             final String note =
-                    missingCount == 0 ? "" : " (incomplete: lacks " + OmissionReport.count(missingCount) + ")";
+                    missingCount == 0 ? "" : " (incomplete: lacks " + Amount.count(missingCount, "entry") + ")";
             console()
                     .line(Terminal.digest(console(), snapshot.digest()) + " "
                             + snapshot.created().truncatedTo(ChronoUnit.SECONDS) + " " + snapshot.name() + note);

@@ -7,14 +7,13 @@ import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.OmissionReport;
 import io.venation.cli.internal.text.OmissionReport.Omissions;
-import io.venation.cli.internal.text.OsError;
 import io.venation.file.OmittedEntries;
 import io.venation.file.SourceOptions;
+import io.venation.file.internal.Failures;
 import io.venation.file.internal.RawPath;
 import io.venation.file.internal.source.FileTreeWalk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Locale;
 
 /** Prints the entries that a command would store, for {@code --dry-run}. It opens no file and no store. */
 final class SourceListing {
@@ -40,7 +39,7 @@ final class SourceListing {
                 }
             }
         } catch (final IOException e) {
-            throw new CommandFailure(OsError.of(RawPath.printable(walk.path()), e), e);
+            throw new CommandFailure(RawPath.printable(walk.path()) + ": " + Failures.reason(e), e);
         }
         if (json) {
             record Totals(
@@ -50,12 +49,7 @@ final class SourceListing {
                     @Json.Inline Omissions omissions) {}
             console.line(Json.of(new Totals(true, byteCount, fileCount, Omissions.of(omitted))));
         } else {
-            console.line(String.format(
-                    Locale.ROOT,
-                    "dry run: would store %s in %,d file%s",
-                    Amount.of(byteCount),
-                    fileCount,
-                    fileCount == 1 ? "" : "s"));
+            console.line("dry run: would store " + Amount.of(byteCount) + " in " + Amount.count(fileCount, "file"));
         }
         return OmissionReport.finish(console, omitted);
     }

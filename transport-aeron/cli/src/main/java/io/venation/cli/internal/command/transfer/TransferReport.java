@@ -34,7 +34,7 @@ public record TransferReport(TransferSummary summary, TransferDetails details) {
         if (summary.ok() && !isComplete()) {
             final String problem = has(TransferFeature.DELETE)
                     ? "entries were not copied or not deleted"
-                    : OmissionReport.count(details.failedEntries()) + " not copied";
+                    : Amount.count(details.failedEntries(), "entry") + " not copied";
             console.error(label + "incomplete: " + problem + ". The sender's output has the list");
         }
     }
@@ -109,14 +109,13 @@ public record TransferReport(TransferSummary summary, TransferDetails details) {
         if (has(TransferFeature.INCREMENTAL)) {
             text.append(String.format(
                     Locale.ROOT,
-                    "%n%s sent; %,d unchanged file%s not read or verified in this run",
+                    "%n%s sent; %s not read or verified in this run",
                     Amount.of(details.sentBytes()),
-                    details.unchangedFiles(),
-                    details.unchangedFiles() == 1 ? "" : "s"));
+                    Amount.count(details.unchangedFiles(), "unchanged file")));
         }
         if (has(TransferFeature.DELETE)) {
             text.append(System.lineSeparator())
-                    .append(OmissionReport.count(details.deletedEntries()))
+                    .append(Amount.count(details.deletedEntries(), "entry"))
                     .append(" deleted");
         }
         return text.toString();
