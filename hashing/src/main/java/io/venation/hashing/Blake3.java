@@ -9,7 +9,6 @@ import static io.venation.hashing.Blake3ScalarKernel.ROOT;
 import static io.venation.hashing.Blake3ScalarKernel.VALUE_LENGTH;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.ref.Reference;
@@ -236,38 +235,6 @@ public final class Blake3 {
     }
 
     /**
-     * Appends the bytes of a segment, and hashes them with several threads. Each thread takes the next subtree of 512
-     * KiB until all are done.
-     *
-     * @param source  segment. Only the calling thread hashes it if it is on the heap or has fewer than two whole
-     *                subtrees.
-     * @param threads number of threads, ≥ 1, including the caller.
-     */
-    public void updateParallel(final MemorySegment source, final int threads) {
-        Objects.requireNonNull(source, "source");
-        if (threads < 1) {
-            throw new IllegalArgumentException("threads=" + threads + ": must be at least 1");
-        }
-        final long length = source.byteSize();
-        final long head = bytesToSubtree();
-        final long subtreeCount = (length - head - 1) / SUBTREE_LENGTH;
-        if (!source.isNative() || threads == 1 || subtreeCount < 2) {
-            update(source);
-            return;
-        }
-        final long address = FrameHasher.checkedAddress(source, "source");
-        update(address, head);
-        try {
-            absorbSubtrees((i, room) -> address + head + i * SUBTREE_LENGTH, 0, subtreeCount, threads);
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        final long done = head + subtreeCount * SUBTREE_LENGTH;
-        update(address + done, length - done);
-        Reference.reachabilityFence(source);
-    }
-
-    /**
      * Appends bytes that several threads read and hash. Each thread takes the next subtree of 512 KiB, and reads it
      * into its own buffer, so that it is in the cache while it is hashed.
      *
@@ -285,18 +252,18 @@ public final class Blake3 {
             throw new IllegalArgumentException("threads=" + threads + ": must be at least 1");
         }
         final MemorySegment ends = Memory.allocate(Math.min(length, SUBTREE_LENGTH));
-        final long head = Math.min(length, bytesToSubtree());
+        final long head = Math.min(length, Math.floorMod(-(chunksDone * CHUNK_LENGTH + staged), SUBTREE_LENGTH));
         final long subtreeCount = Math.max(0, (length - head - 1) / SUBTREE_LENGTH);
         updateEnd(source, 0, ends.asSlice(0, head));
         if (subtreeCount > 0) {
-            absorbSubtrees(
-                    (i, room) -> {
-                        source.read(head + i * SUBTREE_LENGTH, room);
-                        return room.address();
-                    },
-                    SUBTREE_LENGTH,
-                    subtreeCount,
-                    threads);
+            makeRoom(SUBTREE_LENGTH);
+            final MemorySegment subtreeValues = new ParallelSubtrees(
+                            source, head, subtreeCount, chunksDone, keyWords, flags)
+                    .run(kernels, (int) Math.min(threads, subtreeCount));
+            for (long i = 0; i < subtreeCount; i++) {
+                push(subtreeValues.address() + i * VALUE_LENGTH, SUBTREE_CHUNKS);
+            }
+            Reference.reachabilityFence(subtreeValues);
         }
         final long done = head + subtreeCount * SUBTREE_LENGTH;
         updateEnd(source, done, ends.asSlice(0, length - done));
@@ -307,23 +274,6 @@ public final class Blake3 {
             source.read(position, end);
             update(end);
         }
-    }
-
-    private long bytesToSubtree() {
-        return Math.floorMod(-(chunksDone * CHUNK_LENGTH + staged), (long) SUBTREE_LENGTH);
-    }
-
-    private void absorbSubtrees(
-            final ParallelSubtrees.Input input, final long roomLength, final long subtreeCount, final int threads)
-            throws IOException {
-        makeRoom(SUBTREE_LENGTH);
-        final MemorySegment subtreeValues = new ParallelSubtrees(
-                        input, roomLength, subtreeCount, chunksDone, keyWords, flags)
-                .run(kernels, (int) Math.min(threads, subtreeCount));
-        for (long i = 0; i < subtreeCount; i++) {
-            push(subtreeValues.address() + i * VALUE_LENGTH, SUBTREE_CHUNKS);
-        }
-        Reference.reachabilityFence(subtreeValues);
     }
 
     /**

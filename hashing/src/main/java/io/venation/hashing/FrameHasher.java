@@ -19,7 +19,6 @@ import java.util.Objects;
 public final class FrameHasher {
     private static final int FRAME_LENGTH = FrameKernels.FRAME_LENGTH;
     private static final int DIGEST_LENGTH = FrameKernels.DIGEST_LENGTH;
-    private static final int HISTOGRAM_LENGTH = FrameKernels.HISTOGRAM_LENGTH;
 
     private final FrameKernels kernels;
 
@@ -56,37 +55,6 @@ public final class FrameHasher {
     }
 
     /**
-     * Computes the keyed BLAKE3-256 digests of frames.
-     *
-     * @param key          32 bytes.
-     * @param source       the frames.
-     * @param stride       bytes between frame starts, ≥ 0.
-     * @param count        number of frames, ≥ 0.
-     * @param digests      output segment.
-     * @param digestStride bytes between digest starts, ≥ 32.
-     */
-    public void blake3Keyed(
-            final MemorySegment key,
-            final MemorySegment source,
-            final long stride,
-            final int count,
-            final MemorySegment digests,
-            final long digestStride) {
-        final long keyAddress = checkedAddress(key, "key");
-        if (key.byteSize() != Blake3.KEY_LENGTH) {
-            throw new IllegalArgumentException("key.byteSize=" + key.byteSize() + ": must be " + Blake3.KEY_LENGTH);
-        }
-        final long from = checkedSource(source, stride, FRAME_LENGTH, count);
-        final long to = checkedOutput(digests, "digests", digestStride, "digestStride", DIGEST_LENGTH, count);
-        checkApart(from, stride, FRAME_LENGTH, count, to, digestStride, DIGEST_LENGTH, "digests overlap source");
-        checkApart(keyAddress, 0, Blake3.KEY_LENGTH, count, to, digestStride, DIGEST_LENGTH, "digests overlap key");
-        kernels.blake3Keyed(keyAddress, from, stride, count, to, digestStride);
-        Reference.reachabilityFence(key);
-        Reference.reachabilityFence(source);
-        Reference.reachabilityFence(digests);
-    }
-
-    /**
      * Computes the SHA3-256 digests of messages that have the same length.
      *
      * @param source       the messages.
@@ -110,31 +78,6 @@ public final class FrameHasher {
         kernels.sha3(from, stride, length, count, to, digestStride);
         Reference.reachabilityFence(source);
         Reference.reachabilityFence(digests);
-    }
-
-    /**
-     * Computes the R96 histograms of frames: the number of bytes in each of the 96 classes.
-     *
-     * @param rule       maps bytes to classes.
-     * @param source     the frames.
-     * @param stride     bytes between frame starts, ≥ 0.
-     * @param count      number of frames, ≥ 0.
-     * @param histograms output segment, at least {@code count} × 384 bytes.
-     */
-    public void r96Histograms(
-            final R96Rule rule,
-            final MemorySegment source,
-            final long stride,
-            final int count,
-            final MemorySegment histograms) {
-        Objects.requireNonNull(rule, "rule");
-        final long from = checkedSource(source, stride, FRAME_LENGTH, count);
-        final long to = checkedOutput(histograms, "histograms", HISTOGRAM_LENGTH, "", HISTOGRAM_LENGTH, count);
-        checkApart(
-                from, stride, FRAME_LENGTH, count, to, HISTOGRAM_LENGTH, HISTOGRAM_LENGTH, "histograms overlap source");
-        kernels.r96Histograms(rule, from, stride, count, to);
-        Reference.reachabilityFence(source);
-        Reference.reachabilityFence(histograms);
     }
 
     /**

@@ -3,7 +3,7 @@ package io.venation.hashing;
 /**
  * Hashes whole frames of 12,288 bytes in batches. There is one implementation per {@link Mechanism}.
  *
- * <p><b>Arguments are not checked.</b> A wrong address crashes the JVM. {@link FrameHasher} offers the same functions
+ * <p><b>Arguments are not checked.</b> A wrong address crashes the JVM. {@link FrameHasher} computes the digests
  * with checks. Sources and outputs are absolute off-heap addresses and need no alignment. A stride is the distance in
  * bytes between the starts of two items. Outputs must not overlap inputs. A count is ≥ 0 and may have any size; 16
  * frames fill all lanes.

@@ -20,8 +20,8 @@ final class ParallelSubtrees {
     /** Bytes of scratch memory that {@link #hash} needs. */
     static final long VALUES_LENGTH = (long) CHUNKS * VALUE_LENGTH;
 
-    private final Input input;
-    private final long roomLength;
+    private final Blake3.Source input;
+    private final long start;
     private final long count;
     private final long firstCounter;
     private final long keyWords;
@@ -30,33 +30,24 @@ final class ParallelSubtrees {
     private final AtomicLong next = new AtomicLong();
 
     /**
-     * Provides the input of a subtree, {@link #LENGTH} bytes. The implementation may write it to {@code room}, a buffer
-     * of the calling thread, and return the address of that buffer.
-     */
-    @FunctionalInterface
-    interface Input {
-        long address(long index, MemorySegment room) throws IOException;
-    }
-
-    /**
      * Prepares the work.
      *
      * @param input        provides the bytes.
-     * @param roomLength   bytes of the buffer that each thread passes to {@code input}.
+     * @param start        position of the first subtree in {@code input}.
      * @param count        number of subtrees.
      * @param firstCounter index of the first chunk in the message.
      * @param keyWords     address of the key or of the initialisation vector.
      * @param flags        of the hash mode.
      */
     ParallelSubtrees(
-            final Input input,
-            final long roomLength,
+            final Blake3.Source input,
+            final long start,
             final long count,
             final long firstCounter,
             final long keyWords,
             final int flags) {
         this.input = input;
-        this.roomLength = roomLength;
+        this.start = start;
         this.count = count;
         this.firstCounter = firstCounter;
         this.keyWords = keyWords;
@@ -118,11 +109,12 @@ final class ParallelSubtrees {
 
     private Throwable work(final FrameKernels kernels) {
         try {
-            final MemorySegment room = Memory.allocate(roomLength);
+            final MemorySegment room = Memory.allocate(LENGTH);
             final MemorySegment scratch = Memory.allocate(VALUES_LENGTH);
             for (long i = next.getAndIncrement(); i < count; i = next.getAndIncrement()) {
                 final long counter = firstCounter + i * CHUNKS;
-                hash(kernels, input.address(i, room), CHUNKS, counter, keyWords, flags, scratch.address());
+                input.read(start + i * LENGTH, room);
+                hash(kernels, room.address(), CHUNKS, counter, keyWords, flags, scratch.address());
                 Memory.copy(scratch.address(), values.address() + i * VALUE_LENGTH, VALUE_LENGTH);
             }
             Reference.reachabilityFence(scratch);

@@ -4,6 +4,7 @@ import static org.apache.commons.codec.digest.Blake3.initHash;
 import static org.apache.commons.codec.digest.Blake3.initKeyDerivationFunction;
 import static org.apache.commons.codec.digest.Blake3.initKeyedHash;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -159,7 +160,7 @@ abstract class Blake3Test {
                     case 5 ->
                         hasher.update(arena.allocateFrom(java.lang.foreign.ValueLayout.JAVA_BYTE, input)
                                 .asSlice(done, length));
-                    default -> hasher.updateParallel(piece, 2);
+                    default -> updateParallel(hasher, piece, 2);
                 }
                 done += length;
                 if (random.nextInt(4) == 0) {
@@ -173,25 +174,29 @@ abstract class Blake3Test {
     void shouldHashTheSameWithSeveralThreads() {
         final long seed = 7;
         final Random random = new Random(seed);
-        try (Arena arena = Arena.ofConfined()) {
-            final byte[] input = new byte[5_000_000];
-            random.nextBytes(input);
-            final MemorySegment segment = arena.allocateFrom(java.lang.foreign.ValueLayout.JAVA_BYTE, input);
-            for (final int length : new int[] {0, 1, 524_288, 1_048_576, 1_048_577, 1_572_865, 4_194_304, 5_000_000}) {
-                for (final int first : new int[] {0, 1, 65_536, 524_288, 700_001}) {
-                    if (first <= length) {
-                        final Blake3 sequential = Blake3.keyed(kernels(), KEY);
-                        sequential.update(input, 0, length);
-                        final Blake3 parallel = Blake3.keyed(kernels(), KEY);
-                        parallel.update(input, 0, first);
-                        parallel.updateParallel(segment.asSlice(first, length - first), 3);
-                        assertArrayEquals(
-                                sequential.digest(), parallel.digest(), "length=" + length + " first=" + first);
-                    }
+        final byte[] input = new byte[5_000_000];
+        random.nextBytes(input);
+        for (final int length : new int[] {0, 1, 524_288, 1_048_576, 1_048_577, 1_572_865, 4_194_304, 5_000_000}) {
+            for (final int first : new int[] {0, 1, 65_536, 524_288, 700_001}) {
+                if (first <= length) {
+                    final Blake3 sequential = Blake3.keyed(kernels(), KEY);
+                    sequential.update(input, 0, length);
+                    final Blake3 parallel = Blake3.keyed(kernels(), KEY);
+                    parallel.update(input, 0, first);
+                    updateParallel(parallel, MemorySegment.ofArray(input).asSlice(first, length - first), 3);
+                    assertArrayEquals(
+                            sequential.digest(), parallel.digest(), "length=" + length + " first=" + first);
                 }
             }
-            assertArrayEquals(output(new Blake3Digest(256), input, 32), output(Blake3.hasher(kernels()), input, 32));
         }
+        assertArrayEquals(output(new Blake3Digest(256), input, 32), output(Blake3.hasher(kernels()), input, 32));
+    }
+
+    private static void updateParallel(final Blake3 hasher, final MemorySegment input, final int threads) {
+        assertDoesNotThrow(() -> hasher.updateParallel(
+                (position, target) -> target.copyFrom(input.asSlice(position, target.byteSize())),
+                input.byteSize(),
+                threads));
     }
 
     @Test
@@ -227,7 +232,6 @@ abstract class Blake3Test {
         rejects(NullPointerException.class, "source", () -> hasher.update(null, 0, 0));
         rejects(NullPointerException.class, "source", () -> hasher.update((ByteBuffer) null));
         rejects(NullPointerException.class, "source", () -> hasher.update((MemorySegment) null));
-        rejects(NullPointerException.class, "source", () -> hasher.updateParallel(null, 2));
         rejects(NullPointerException.class, "source", () -> hasher.updateParallel(null, 0, 2));
         rejects(NullPointerException.class, "out", () -> hasher.digest(null, 0, 0));
 
@@ -236,8 +240,7 @@ abstract class Blake3Test {
         rejects(illegal, "key.length=33", () -> Blake3.keyed(kernels(), new byte[33]));
         rejects(illegal, "source=MemorySegment", () -> hasher.update(closed));
         rejects(illegal, "source=MemorySegment", () -> hasher.update(closedBuffer));
-        rejects(illegal, "source=MemorySegment", () -> hasher.updateParallel(closed, 2));
-        rejects(illegal, "threads=0", () -> hasher.updateParallel(MemorySegment.NULL, 0));
+        rejects(illegal, "threads=0", () -> hasher.updateParallel((position, target) -> {}, 0, 0));
         rejects(illegal, "length=-1", () -> hasher.updateParallel((position, target) -> {}, -1, 1));
         rejects(illegal, "position=-1", () -> hasher.digest(-1, array, 0, 4));
         rejects(illegal, "position=" + (Long.MAX_VALUE - 3), () -> hasher.digest(Long.MAX_VALUE - 3, array, 0, 4));

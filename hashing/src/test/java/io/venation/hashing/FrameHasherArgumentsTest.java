@@ -2,7 +2,6 @@ package io.venation.hashing;
 
 import static io.venation.hashing.FrameKernels.DIGEST_LENGTH;
 import static io.venation.hashing.FrameKernels.FRAME_LENGTH;
-import static io.venation.hashing.FrameKernels.HISTOGRAM_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,7 +10,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.reflect.Proxy;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,11 +33,9 @@ final class FrameHasherArgumentsTest {
 
     private R96Rule rule = R96Rule.MIX17;
     private DigestAlgorithm digestAlgorithm = DigestAlgorithm.BLAKE3;
-    private MemorySegment key = arena.allocate(Blake3.KEY_LENGTH);
     private MemorySegment source = arena.allocate((COUNT - 1) * STRIDE + FRAME_LENGTH);
     private MemorySegment digests = arena.allocate(COUNT * DIGEST_LENGTH);
     private MemorySegment r96Digests = arena.allocate(COUNT * DIGEST_LENGTH);
-    private MemorySegment histograms = arena.allocate(COUNT * HISTOGRAM_LENGTH);
     private long stride = STRIDE;
     private long length = FRAME_LENGTH;
     private int count = COUNT;
@@ -54,9 +50,7 @@ final class FrameHasherArgumentsTest {
     /** Names a method of {@link FrameHasher} and its segments. */
     private enum Method {
         BLAKE3("source", "digests"),
-        BLAKE3_KEYED("key", "source", "digests"),
         SHA3("source", "digests"),
-        R96_HISTOGRAMS("source", "histograms"),
         IDENTIFY("source", "digests", "r96Digests");
 
         final List<String> segments;
@@ -69,9 +63,7 @@ final class FrameHasherArgumentsTest {
     private void call(final Method method) {
         switch (method) {
             case BLAKE3 -> hasher.blake3(source, stride, count, digests, digestStride);
-            case BLAKE3_KEYED -> hasher.blake3Keyed(key, source, stride, count, digests, digestStride);
             case SHA3 -> hasher.sha3(source, stride, length, count, digests, digestStride);
-            case R96_HISTOGRAMS -> hasher.r96Histograms(rule, source, stride, count, histograms);
             case IDENTIFY ->
                 hasher.identify(
                         rule,
@@ -88,22 +80,18 @@ final class FrameHasherArgumentsTest {
 
     private MemorySegment segment(final String name) {
         return switch (name) {
-            case "key" -> key;
             case "source" -> source;
             case "digests" -> digests;
             case "r96Digests" -> r96Digests;
-            case "histograms" -> histograms;
             default -> throw new IllegalArgumentException(name);
         };
     }
 
     private void setSegment(final String name, final MemorySegment segment) {
         switch (name) {
-            case "key" -> key = segment;
             case "source" -> source = segment;
             case "digests" -> digests = segment;
             case "r96Digests" -> r96Digests = segment;
-            case "histograms" -> histograms = segment;
             default -> throw new IllegalArgumentException(name);
         }
     }
@@ -136,7 +124,6 @@ final class FrameHasherArgumentsTest {
     void shouldPassGoodArgumentsOn(final Method method) {
         call(method);
         source = source.asReadOnly();
-        key = key.asReadOnly();
         call(method);
         stride = 0;
         call(method);
@@ -169,12 +156,9 @@ final class FrameHasherArgumentsTest {
             rejectSegment(method, name, MemorySegment.ofArray(new byte[1 << 16]), illegal, name + "=MemorySegment");
             rejectSegment(method, name, good.asSlice(1), illegal, name + ".byteSize=");
             rejectSegment(method, name, MemorySegment.NULL, illegal, name + ".byteSize=0");
-            if (!Set.of("source", "key").contains(name)) {
+            if (!name.equals("source")) {
                 rejectSegment(method, name, good.asReadOnly(), illegal, name + "=MemorySegment");
             }
-        }
-        if (method.segments.contains("key")) {
-            rejectSegment(method, "key", arena.allocate(Blake3.KEY_LENGTH + 1), illegal, "key.byteSize=33");
         }
     }
 
@@ -240,7 +224,6 @@ final class FrameHasherArgumentsTest {
     @Test
     void shouldNameTheChoiceThatIsNull() {
         rule = null;
-        reject(Method.R96_HISTOGRAMS, NullPointerException.class, "rule");
         reject(Method.IDENTIFY, NullPointerException.class, "rule");
         rule = R96Rule.MOD96;
         digestAlgorithm = null;

@@ -2,7 +2,6 @@ package io.venation.hashing;
 
 import static io.venation.hashing.FrameKernels.DIGEST_LENGTH;
 import static io.venation.hashing.FrameKernels.FRAME_LENGTH;
-import static io.venation.hashing.FrameKernels.HISTOGRAM_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,10 +20,8 @@ final class FrameHasherTest {
     private final Arena arena = Arena.ofConfined();
     private final FrameHasher hasher = new FrameHasher(new ScalarFrameKernels());
     private final MemorySegment frames = arena.allocate(COUNT * STRIDE);
-    private final MemorySegment key = arena.allocate(32);
     private final MemorySegment digests = arena.allocate(COUNT * DIGEST_LENGTH);
     private final MemorySegment r96Digests = arena.allocate(COUNT * DIGEST_LENGTH);
-    private final MemorySegment histograms = arena.allocate(COUNT * HISTOGRAM_LENGTH);
 
     @AfterEach
     void closeArena() {
@@ -47,15 +44,8 @@ final class FrameHasherTest {
         final byte[] second = fill();
         hasher.blake3(frames, STRIDE, COUNT, digests, DIGEST_LENGTH);
         assertArrayEquals(Blake3Reference.hash(second, 32), item(digests, DIGEST_LENGTH, DIGEST_LENGTH));
-        hasher.blake3Keyed(key, frames, STRIDE, COUNT, digests, DIGEST_LENGTH);
-        assertArrayEquals(
-                Blake3Reference.keyedHash(new byte[32], second, 32), item(digests, DIGEST_LENGTH, DIGEST_LENGTH));
         hasher.sha3(frames, STRIDE, FRAME_LENGTH, COUNT, digests, DIGEST_LENGTH);
         assertArrayEquals(Sha3Reference.sha3(second), item(digests, DIGEST_LENGTH, DIGEST_LENGTH));
-        hasher.r96Histograms(R96Rule.MIX17, frames, STRIDE, COUNT, histograms);
-        assertArrayEquals(
-                R96Reference.encode(R96Reference.histogram(R96Rule.MIX17, second)),
-                item(histograms, HISTOGRAM_LENGTH, HISTOGRAM_LENGTH));
     }
 
     @Test
@@ -91,11 +81,6 @@ final class FrameHasherTest {
         bad(
                 "digests overlap source: item 1 and item 0",
                 () -> hasher.sha3(frames, 100, 10, COUNT, frames.asSlice(69), STRIDE / 2));
-        bad(
-                "digests overlap key",
-                () -> hasher.blake3Keyed(
-                        frames.asSlice(FRAME_LENGTH + 31, 32), frames, STRIDE, 1, frames.asSlice(FRAME_LENGTH), 32));
-        bad("histograms overlap source", () -> hasher.r96Histograms(R96Rule.MOD96, frames, STRIDE, 1, frames));
         bad(
                 "digests overlap source",
                 () -> hasher.identify(

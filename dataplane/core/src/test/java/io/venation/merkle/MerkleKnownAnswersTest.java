@@ -30,7 +30,7 @@ class MerkleKnownAnswersTest {
     MerkleKnownAnswersTest() throws Exception {
         hasher = new MerkleHasher(MessageDigest.getInstance("SHA-256"));
         tree = new MerkleTree(hasher);
-        range = new CompactRange(hasher, 0);
+        range = new CompactRange(hasher);
         try (BufferedReader reader = new BufferedReader(
                 new InputStreamReader(getClass().getResourceAsStream("known-answers.txt"), StandardCharsets.UTF_8))) {
             reader.lines().filter(line -> !line.startsWith("#")).forEach(line -> lines.add(line.split(" ")));

@@ -161,7 +161,7 @@ class MerkleProofTest {
             assertFalse(new ConsistencyProof(1, size, List.of(leaf)).verify(hasher, tree.head(), head));
             assertFalse(
                     new ConsistencyProof(size - 1, size, List.of()).verify(hasher, new TreeHead(size - 1, leaf), head));
-            assertThrows(IllegalArgumentException.class, () -> new CompactRange(hasher, 1, size, List.of()));
+            assertThrows(IllegalArgumentException.class, () -> new CompactRange(hasher, size, List.of()));
         }
         assertFalse(new InclusionProof(0, -1, List.of()).verify(hasher, leaf, tree.head()));
         for (final int length : new int[] {0, 8, 15, 17, 47, 49}) {

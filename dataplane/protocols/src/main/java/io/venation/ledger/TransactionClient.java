@@ -135,15 +135,6 @@ public final class TransactionClient {
     private volatile Map<Digest, Access> ledgers = Map.of();
 
     /**
-     * Creates a client without ledgers.
-     *
-     * @param host provides the time, the randomness and the timers. All calls and all outcomes of the ledgers must be on its thread.
-     */
-    TransactionClient(final Host host) {
-        this(host, LIFE_MS, TIMEOUT_MS);
-    }
-
-    /**
      * Creates a client without ledgers, outside of a protocol.
      *
      * @param environment runs the client.
@@ -154,7 +145,11 @@ public final class TransactionClient {
         timeoutMs = TIMEOUT_MS;
     }
 
-    /** Creates a client whose transactions have other deadlines and another timeout. */
+    /**
+     * Creates a client without ledgers, whose transactions have other deadlines and another timeout.
+     *
+     * @param host provides the time, the randomness and the timers. All calls and all outcomes of the ledgers must be on its thread.
+     */
     public TransactionClient(final Host host, final long lifeMs, final long timeoutMs) {
         environment = new OfHost(host);
         this.lifeMs = lifeMs;

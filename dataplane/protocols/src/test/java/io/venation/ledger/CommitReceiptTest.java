@@ -93,7 +93,7 @@ final class CommitReceiptTest {
         final MerkleHasher hasher = new MerkleHasher(DigestAlgorithm.BLAKE3);
         final long size = (1L << 30) - 1;
         final MerkleTree log =
-                new MerkleTree(hasher, new CompactRange(hasher, 0, size, Collections.nCopies(30, hasher.empty())));
+                new MerkleTree(hasher, new CompactRange(hasher, size, Collections.nCopies(30, hasher.empty())));
         final CommandResult applied = new CommandResult(1, 1, size + 1, 0, COMMAND, new byte[1]);
         final MerkleTree commands = new MerkleTree(hasher);
         Collections.nCopies(122, hasher.leaf(applied.toBytes())).forEach(commands::append);

@@ -31,9 +31,6 @@ import org.agrona.CloseHelper;
  * <p>One thread: that of the store. Keeps the entries of the open directories in memory.
  */
 public final class FileTreeImporter {
-    /** The largest number of frames that a {@link #step} puts. */
-    static final int STEP_COUNT = ObjectWriter.SOME_COUNT;
-
     /** Entries of a directory that one step stores. Each takes at most a third of a frame. */
     private static final int STEP_ENTRY_COUNT = 64;
 
@@ -154,7 +151,7 @@ public final class FileTreeImporter {
     }
 
     /**
-     * Puts at most {@link #STEP_COUNT} frames.
+     * Puts at most {@link ObjectWriter#SOME_COUNT} frames.
      *
      * @return false when the result of {@link #stored} is complete.
      * @throws FileTreeException for the reasons given at {@link #put}.

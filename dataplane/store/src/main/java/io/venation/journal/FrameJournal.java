@@ -372,12 +372,10 @@ public final class FrameJournal implements AutoCloseable {
         return epochs().next(id, cause);
     }
 
-    /** Makes this site the original of a new epoch, durably. If durable frames are missing, it records a fork. */
-    void lead(final StreamEpoch epoch) throws IOException {
-        lead(epoch, _ -> {});
-    }
-
-    /** Does the same, and makes a further change in the same write of the state. */
+    /**
+     * Makes this site the original of a new epoch, durably, and makes a further change in the same write of the state. If durable
+     * frames are missing, it records a fork.
+     */
     public void lead(final StreamEpoch epoch, final Consumer<SiteState> change) throws IOException {
         control.peers.resetBeyond(0); // the entries show what the sites have reported to another original
         enter(control.state().lineage.with(epoch), false, change);
@@ -707,13 +705,9 @@ public final class FrameJournal implements AutoCloseable {
      *
      * @param retention the limits.
      * @param uptimeMs  the system's monotonic clock.
+     * @param log       receives a line for each deletion of unreplicated or unread data.
      * @throws IOException if the directory cannot be read or a file cannot be deleted.
      */
-    public void retain(final Retention retention, final long uptimeMs) throws IOException {
-        retention.apply(directory, control, clock.time(), uptimeMs);
-    }
-
-    /** Does the same, and reports each deletion of unreplicated or unread data to {@code log} instead of SLF4J. */
     public void retain(final Retention retention, final long uptimeMs, final Consumer<String> log) throws IOException {
         retention.apply(directory, control, clock.time(), uptimeMs, log);
     }

@@ -42,12 +42,8 @@ public final class JournalCommit implements Agent {
      * @param journal   to force. Close it after this agent has ended.
      * @param retention what to keep.
      * @param clock     the system's monotonic clock, by which segments age.
+     * @param beforeStop runs before the agent stops the writer. It can append the last frames.
      */
-    public JournalCommit(final FrameJournal journal, final Retention retention, final NanoClock clock) {
-        this(journal, retention, clock, () -> {});
-    }
-
-    /** Creates an agent that runs an action before it stops the writer. The action can append the last frames. */
     public JournalCommit(
             final FrameJournal journal, final Retention retention, final NanoClock clock, final Runnable beforeStop) {
         this.beforeStop = beforeStop;

@@ -560,12 +560,8 @@ public final class JournalControl implements JournalView, AutoCloseable {
      * new site begins at the first kept frame, so {@link #replicated} would otherwise include frames that exist nowhere.
      *
      * @param count of sites, 0..{@value #PEER_LIMIT}. It applies until the next call. A copy ignores it.
+     * @param followsSet whether the in-sync set replaces the number while the stream has an arbiter.
      */
-    public void requireSites(final int count) {
-        requireSites(count, false);
-    }
-
-    /** Does the same. With {@code followsSet}, the in-sync set replaces the number while the stream has an arbiter. */
     public void requireSites(final int count, final boolean followsSet) {
         try {
             if (state().requiredSites != count || state().followsSet != followsSet) {

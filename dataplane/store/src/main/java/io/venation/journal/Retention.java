@@ -35,6 +35,10 @@ public record Retention(long bytes, long ageMs) {
     /** The clock of a file server can differ from that of this machine. */
     private static final long CLOCK_TOLERANCE_MS = TimeUnit.HOURS.toMillis(1);
 
+    static void warn(final String event) {
+        LoggerFactory.getLogger(Retention.class).warn("{}", event);
+    }
+
     /**
      * Deletes the oldest segments of a journal that exceed a limit. The writer may be another process.
      *
@@ -42,18 +46,9 @@ public record Retention(long bytes, long ageMs) {
      * @param control   its control file.
      * @param nowMs     ms since 1970.
      * @param uptimeMs  the system's monotonic clock, which is the same in all processes.
+     * @param log       receives a line for each deletion of unreplicated or unread data.
      * @throws IOException if the directory cannot be read or a file cannot be deleted.
      */
-    public void apply(final Path directory, final JournalControl control, final long nowMs, final long uptimeMs)
-            throws IOException {
-        apply(directory, control, nowMs, uptimeMs, Retention::warn);
-    }
-
-    static void warn(final String event) {
-        LoggerFactory.getLogger(Retention.class).warn("{}", event);
-    }
-
-    /** Does the same, and reports each deletion of unreplicated or unread data to {@code log} instead of SLF4J. */
     public void apply(
             final Path directory,
             final JournalControl control,

@@ -105,7 +105,7 @@ public final class SnapshotWriter {
      * @throws SnapshotException if the name is invalid or in use, or if a frame reachable from the root is missing.
      */
     public Snapshot create(final String name, final Digest root, final Instant created) {
-        return create(name, root, OptionalInt.empty(), created);
+        return create(name, root, OptionalInt.empty(), 0, created);
     }
 
     /**
@@ -114,18 +114,10 @@ public final class SnapshotWriter {
      * @param name    a name that {@link #requireFree} accepts.
      * @param root    root of a file, directory or ordered map in the store.
      * @param topMode mode of that file or directory, 0..07777. Without it, a restore makes the top entry private.
+     * @param missingCount entries of the source that the directory {@code root} lacks; 0 if it is complete.
      * @param created the current time.
      * @return the snapshot.
      * @throws SnapshotException if the name is invalid or in use, or if a frame reachable from the root is missing.
-     */
-    public Snapshot create(final String name, final Digest root, final OptionalInt topMode, final Instant created) {
-        return create(name, root, topMode, 0, created);
-    }
-
-    /**
-     * Creates a snapshot that can be incomplete. See {@link #create(String, Digest, OptionalInt, Instant)}.
-     *
-     * @param missingCount entries of the source that the directory {@code root} lacks; 0 if it is complete.
      */
     public Snapshot create(
             final String name,

@@ -90,24 +90,4 @@ final class FrameReads {
                 || repair.repair(slot) != FrameSource.NOT_FOUND
                         && slotVerifier.copy(table.find(digest), digest, target);
     }
-
-    /** Implements {@link MappedFrameStore#copy(long, int, long)}. */
-    long copy(final long digests, final int count, final long targets) {
-        long copied = 0;
-        for (int i = 0; i < count; i++) {
-            final long slot = table.find(digests + (long) i * Digests.LENGTH);
-            if (slot != SlotIndex.ABSENT) {
-                segments.copyFrames(slot, 1, targets + (long) i * LatticeFrame.LENGTH);
-                copied |= 1L << i;
-            }
-        }
-        long whole = copied & verifier.verify(targets, count, digests, Digests.LENGTH);
-        for (long rest = copied & ~whole; rest != 0; rest &= rest - 1) {
-            final int i = Long.numberOfTrailingZeros(rest);
-            if (copy(digests + (long) i * Digests.LENGTH, targets + (long) i * LatticeFrame.LENGTH)) {
-                whole |= 1L << i;
-            }
-        }
-        return whole;
-    }
 }

@@ -3,13 +3,11 @@ package io.venation.store;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.internal.JvmFlags;
 import io.venation.frame.internal.OwnerThread;
-import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.internal.CallGate;
 import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameVerifier;
 import io.venation.store.internal.FrameHashing;
 import io.venation.store.internal.StoreFiles;
 import io.venation.store.internal.StoreLock;
@@ -232,33 +230,6 @@ public final class MappedFrameStore implements LocalStore {
         return putVerified(frames, stride, count, -1, digests, 0);
     }
 
-    /**
-     * Stores sealed frames directly after their verification, without hashing them again.
-     *
-     * @param sealedFrames absolute address of the first sealed frame, as passed to the verifier.
-     * @param stride       bytes between sealed frame starts.
-     * @param count        frames, 0..{@link #MAX_COUNT}.
-     * @param mask         frames to store: the result of {@link FrameVerifier#verify}, or a part of it.
-     * @param verifier     contains the computed digests and the checked receipts of that call.
-     * @return mask of the new frames. The other frames of {@code mask} were already stored.
-     */
-    public long putVerified(
-            final long sealedFrames,
-            final long stride,
-            final int count,
-            final long mask,
-            final FrameVerifier verifier) {
-        final long stored = putVerified(
-                sealedFrames + SealedFrameLayout.FRAME_OFFSET,
-                stride,
-                count,
-                mask,
-                verifier.addresses(),
-                verifier.receipts());
-        java.lang.ref.Reference.reachabilityFence(verifier);
-        return stored;
-    }
-
     @Override
     public long putVerified(
             final long frames,
@@ -357,22 +328,6 @@ public final class MappedFrameStore implements LocalStore {
         assert owner.check();
         try (CallGate.Pass _ = gate.pass()) {
             return reads.copy(digest, target);
-        }
-    }
-
-    /**
-     * Copies frames and verifies the copies in one kernel call, whatever the policy.
-     *
-     * @param digests absolute address of {@code count} × 32 bytes: digests.
-     * @param count   frames, 0..{@link #MAX_COUNT}. Use a multiple of 16 to fill all lanes of the kernels.
-     * @param targets absolute address of {@code count} × 12,288 bytes. The contents are undefined for frames whose bit
-     *                in the result is 0.
-     * @return mask of the frames that are stored and undamaged.
-     */
-    public long copy(final long digests, final int count, final long targets) {
-        FrameHashing.check(LatticeFrame.LENGTH, count);
-        try (CallGate.Pass _ = gate.pass()) {
-            return reads.copy(digests, count, targets);
         }
     }
 

@@ -101,22 +101,6 @@ final class NodePath {
         }
     }
 
-    /**
-     * Moves to the leaf that contains the entry with a number. Returns the index of the entry in that leaf. The number
-     * must be below the number of entries.
-     */
-    int seekNumber(final long number) {
-        long left = number;
-        for (int above = rootLevel(); above > 0; above--) {
-            int index = 0;
-            for (long below; left >= (below = TreeNodeLayout.childEntryCount(frames[above], index)); index++) {
-                left -= below;
-            }
-            enter(above, index);
-        }
-        return (int) left;
-    }
-
     /** Returns the number of entries before the current leaf. */
     long entriesBefore() {
         long before = 0;

@@ -120,18 +120,6 @@ public final class TreeCursor {
     }
 
     /**
-     * Moves to the entry with a number.
-     *
-     * @param number number of entries before it, from 0 to below {@link #size()}.
-     * @throws IndexOutOfBoundsException if there is no such entry.
-     */
-    public void seekNumber(final long number) {
-        Objects.checkIndex(number, size());
-        leave();
-        place(path.seekNumber(number));
-    }
-
-    /**
      * Returns the number of the current entry, counted from 0.
      *
      * @return the number of entries before it. It is {@link #size()} after the last entry, and 0 before the first one.

@@ -47,7 +47,7 @@ final class DamagedHintsTest {
             journal.force();
             journal.control().peer("b").durable(END - 1, 1);
             journal.retain(
-                    new Retention(3 * NumberedFrames.segmentLength(SegmentFormat.PACKED_BYTES), Long.MAX_VALUE), 0);
+                    new Retention(3 * NumberedFrames.segmentLength(SegmentFormat.PACKED_BYTES), Long.MAX_VALUE), 0, _ -> {});
         }
         return directory;
     }
@@ -115,7 +115,7 @@ final class DamagedHintsTest {
         Files.delete(directory.resolve(ControlMap.NAME));
         try (FrameJournal journal = frames.open(directory, true)) {
             assertEquals(END, journal.control().expectedEnd());
-            journal.lead(journal.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.TAKE_OVER));
+            journal.lead(journal.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.TAKE_OVER), _ -> {});
         }
         assertEquals(END - 2, JournalFork.list(directory).getFirst().sequence());
     }

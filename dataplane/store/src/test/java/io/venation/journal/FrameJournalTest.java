@@ -201,7 +201,7 @@ class FrameJournalTest {
         final StoreException refused = assertThrows(StoreException.class, () -> open(false));
         assertTrue(refused.getMessage().contains("is a copy"), refused.getMessage());
         try (FrameJournal copy = open(true)) {
-            copy.lead(copy.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.TAKE_OVER));
+            copy.lead(copy.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.TAKE_OVER), _ -> {});
         }
         try (FrameJournal journal = open(false)) {
             frames.append(journal, 3);
@@ -351,7 +351,7 @@ class FrameJournalTest {
             }
         }
         try (FrameJournal journal = open(false)) {
-            journal.retain(new Retention(NumberedFrames.segmentLength(format), Long.MAX_VALUE), 0);
+            journal.retain(new Retention(NumberedFrames.segmentLength(format), Long.MAX_VALUE), 0, _ -> {});
         }
         assertEquals(List.of(), JournalGap.list(directory()));
         frames.check(directory(), 3 * segment, 3 * segment + 2);
@@ -506,7 +506,7 @@ class FrameJournalTest {
                 Files.createFile(SegmentFiles.headsPath(directory(), sequence));
             }
             Files.delete(SegmentFiles.path(directory(), 0)); // as if the process was killed after this
-            journal.retain(threeSegments, 0);
+            journal.retain(threeSegments, 0, _ -> {});
             assertFalse(Files.exists(SegmentFiles.headsPath(directory(), 0)));
             assertFalse(Files.exists(SegmentFiles.headsPath(directory(), 8)));
             assertTrue(Files.exists(SegmentFiles.headsPath(directory(), 16)));
@@ -542,7 +542,7 @@ class FrameJournalTest {
             journal.restart(100_000L * NumberedFrames.SEGMENT_FRAMES, new Digest(1, 2, 3, 4));
             frames.append(journal, 1);
             journal.force();
-            journal.retain(new Retention(1, Long.MAX_VALUE), 0);
+            journal.retain(new Retention(1, Long.MAX_VALUE), 0, _ -> {});
             final long inAnHourMs = System.currentTimeMillis() + 3_600_000;
             assertTrue(journal.control().ageMs(directory(), 0, inAnHourMs) > 0);
         }
@@ -579,7 +579,7 @@ class FrameJournalTest {
                 Files.setLastModifiedTime(
                         SegmentFiles.path(directory(), (long) day * NumberedFrames.SEGMENT_FRAMES),
                         FileTime.fromMillis(nowMs));
-                oneWeek.apply(directory(), journal.control(), nowMs, (restarts && day >= 10 ? day - 10 : day) * dayMs);
+                oneWeek.apply(directory(), journal.control(), nowMs, (restarts && day >= 10 ? day - 10 : day) * dayMs, _ -> {});
                 final long oldestDays = day - journal.control().first() / NumberedFrames.SEGMENT_FRAMES;
                 assertTrue(
                         oldestDays >= Math.min(day, 7) && oldestDays <= longestDays,
@@ -610,7 +610,7 @@ class FrameJournalTest {
             frames.append(journal, 3 * NumberedFrames.SEGMENT_FRAMES);
             journal.force();
             final long aheadMs = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(30);
-            new Retention(Long.MAX_VALUE, TimeUnit.DAYS.toMillis(7)).apply(directory(), journal.control(), aheadMs, 0);
+            new Retention(Long.MAX_VALUE, TimeUnit.DAYS.toMillis(7)).apply(directory(), journal.control(), aheadMs, 0, _ -> {});
             assertEquals(0, journal.control().first());
         }
     }
@@ -626,7 +626,7 @@ class FrameJournalTest {
                     .first(
                             2 * NumberedFrames.SEGMENT_FRAMES,
                             StoreFiles.PLAIN); // another process is deleting two segments
-            journal.retain(new Retention(3 * NumberedFrames.segmentLength(format), Long.MAX_VALUE), 0);
+            journal.retain(new Retention(3 * NumberedFrames.segmentLength(format), Long.MAX_VALUE), 0, _ -> {});
             assertEquals(2 * NumberedFrames.SEGMENT_FRAMES, journal.control().first());
         }
     }

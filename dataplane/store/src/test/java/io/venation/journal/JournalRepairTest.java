@@ -205,7 +205,7 @@ final class JournalRepairTest {
         final long first = 2 * NumberedFrames.SEGMENT_FRAMES;
         try (JournalControl control = JournalControl.open(damaged)) {
             final Retention threeSegments = new Retention(3 * NumberedFrames.segmentLength(format), Long.MAX_VALUE);
-            threeSegments.apply(damaged, control, System.currentTimeMillis(), 0);
+            threeSegments.apply(damaged, control, System.currentTimeMillis(), 0, _ -> {});
             assertEquals(first, control.first());
         }
         damage(2, 40);
@@ -479,7 +479,7 @@ final class JournalRepairTest {
         try (JournalControl control = JournalControl.open(damaged);
                 JournalRepair hostile = new JournalRepair(damaged, control, frames.kernels)) {
             new Retention(3 * NumberedFrames.segmentLength(format), Long.MAX_VALUE)
-                    .apply(damaged, control, System.currentTimeMillis(), 0);
+                    .apply(damaged, control, System.currentTimeMillis(), 0, _ -> {});
             assertEquals(
                     JournalRepair.Result.PENDING,
                     hostile.replace(first, frames.seal(first, 1, 0), new Digest(1, 2, 3, 4)));

@@ -181,9 +181,9 @@ final class JournalRewindTest {
         recover(directory, takeOver(directory, FORK));
         final Path tail = SavedTail.path(directory, 1);
         try (JournalControl control = JournalControl.open(tail)) {
-            new Retention(1L << 30, Long.MAX_VALUE).apply(tail, control, 1, 1);
+            new Retention(1L << 30, Long.MAX_VALUE).apply(tail, control, 1, 1, _ -> {});
             assertTrue(Files.exists(SegmentFiles.headsPath(tail, 8)));
-            new Retention(1, Long.MAX_VALUE).apply(tail, control, 1, 1);
+            new Retention(1, Long.MAX_VALUE).apply(tail, control, 1, 1, _ -> {});
             assertFalse(Files.exists(SegmentFiles.headsPath(tail, 8)));
         }
     }
@@ -200,7 +200,7 @@ final class JournalRewindTest {
         try (FrameJournal journal =
                 FrameJournal.open(directory, frames.kernels, SystemEpochClock.INSTANCE, true, files)) {
             own = journal.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.TAKE_OVER);
-            journal.lead(own);
+            journal.lead(own, _ -> {});
         }
         final Path left = folder.resolve("left");
         files.leave(left, new SplittableRandom(SEED));

@@ -103,9 +103,9 @@ final class MessageJournalTest {
                     .close();
         }
         try (FrameJournal journal = frames.open(folder, false)) {
-            journal.retain(new Retention(1, Long.MAX_VALUE), 0);
+            journal.retain(new Retention(1, Long.MAX_VALUE), 0, _ -> {});
             assertEquals(List.of(new Message(16, 3)), messages.append(folder, journal, 3));
-            journal.retain(new Retention(1, Long.MAX_VALUE), 0);
+            journal.retain(new Retention(1, Long.MAX_VALUE), 0, _ -> {});
             assertEquals(8, journal.control().first(), "the new frame is not durable");
         }
     }

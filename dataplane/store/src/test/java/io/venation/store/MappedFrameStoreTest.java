@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -94,9 +95,11 @@ class MappedFrameStoreTest extends LocalStoreContract {
         final FrameVerifier verifier = new FrameVerifier(kernels, Suite.DEFAULT);
         final long good = verifier.verify(sealed, STRIDE, count, 1_000, false);
         assertEquals(0b11101, good);
-        assertEquals(
-                0b01101, mapped().putVerified(sealed, STRIDE, count, good, verifier), "the last is the first again");
-        assertEquals(0, mapped().putVerified(sealed, STRIDE, count, good, verifier));
+        final long frames = sealed + SealedFrameLayout.FRAME_OFFSET;
+        final LongSupplier put =
+                () -> mapped().putVerified(frames, STRIDE, count, good, verifier.addresses(), verifier.receipts());
+        assertEquals(0b01101, put.getAsLong(), "the last is the first again");
+        assertEquals(0, put.getAsLong());
         final Receipt kept = receipt(verifier.addresses() + 2 * 32);
         assertEquals(receiptAt(verifier.receipts() + 2 * 128), kept);
         assertEquals(5_000, kept.payloadLength());

@@ -304,7 +304,6 @@ class StoreFaultsTest extends StoreFixture {
             digest(BAD_VALUE);
             assertEquals(isThereAPeer, isBatch ? isInBatch(store) : store.get(digest) != FrameSource.NOT_FOUND);
             assertEquals(isThereAPeer, store.copy(digest, frame));
-            assertEquals(isThereAPeer ? 1 : 0, store.copy(digest, 1, frame));
             assertSaid(isThereAPeer ? "slot 70 repaired" : "slot 70 lost");
             assertEquals(1, store.statistics().quarantined());
             assertEquals(isThereAPeer ? COUNT : COUNT - 1, store.frameCount());

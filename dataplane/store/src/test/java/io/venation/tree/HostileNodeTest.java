@@ -205,7 +205,8 @@ class HostileNodeTest {
         });
         attempt(faults, () -> {
             cursor.open(root);
-            cursor.seekNumber(random.nextLong(cursor.size()));
+            cursor.last();
+            assertEquals(cursor.size() - 1, cursor.number(), at);
         });
         for (int i = 0; i < 20; i++) {
             final byte[] key = keys.get(random.nextInt(keys.size()));

@@ -58,8 +58,8 @@ class TreeAllocationTest {
         Allocation.assertNone(() -> {
             assertEquals(1_000, trees.reader.scan(key, length, TreeReader.OPEN, 0, 1_000, handler));
             assertEquals(1_000, trees.reader.scanBackward(TreeReader.OPEN, 0, key, length, 1_000, handler));
-            trees.cursor.seekNumber(3_000);
-            assertEquals(3_000, trees.cursor.number());
+            trees.cursor.first();
+            assertEquals(0, trees.cursor.number());
         });
     }
 

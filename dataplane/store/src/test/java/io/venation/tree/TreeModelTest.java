@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.receipt.Digest;
 import io.venation.tree.internal.TreeNodeLayout;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -217,26 +216,6 @@ class TreeModelTest {
         trees.reader.open(trees.writer.apply(trees.writer.empty(), trees.batch));
         assertEquals(1, trees.reader.size());
         assertArrayEquals(TestTrees.bytes("2"), trees.reader.get(TestTrees.bytes("k")));
-    }
-
-    @Test
-    void shouldGoToEntriesByTheirNumber() {
-        final NavigableMap<byte[], byte[]> content = TestTrees.model();
-        for (int i = 0; i < 50_000; i++) {
-            content.put(TestTrees.bytes(String.format("%06d", i)), new byte[0]);
-        }
-        trees.cursor.open(trees.build(content));
-        final SplittableRandom random = new SplittableRandom(3);
-        for (int i = 0; i < 1_000; i++) {
-            final int number = random.nextInt(50_000);
-            trees.cursor.seekNumber(number);
-            assertEquals(
-                    String.format("%06d", number),
-                    new String(TestTrees.copy(trees.cursor.key(), trees.cursor.keyLength()), StandardCharsets.UTF_8));
-            assertEquals(number, trees.cursor.number());
-        }
-        assertThrows(IndexOutOfBoundsException.class, () -> trees.cursor.seekNumber(50_000));
-        assertThrows(IndexOutOfBoundsException.class, () -> trees.cursor.seekNumber(-1));
     }
 
     @Test

@@ -203,7 +203,7 @@ final class FormatExamples {
                 .create("monday", hello, Recording.TIME)
                 .digest();
         final Digest withMode = new SnapshotWriter(store, kernels, Suite.DEFAULT.digestAlgorithm())
-                .create("spool", new DirectoryWriter(store).finish(), OptionalInt.of(01777), Recording.TIME)
+                .create("spool", new DirectoryWriter(store).finish(), OptionalInt.of(01777), 0, Recording.TIME)
                 .digest();
         add("snapshot-with-mode", frame(store, withMode, memory));
         add("short-file", frame(store, hello, memory));

@@ -105,11 +105,6 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         return hosted.provisional().putProvisional(key, value);
     }
 
-    /** Returns how many provisional writes wait for the ledger, as far as this node knows. */
-    public int provisionalCount() {
-        return hosted.provisional().provisionalCount();
-    }
-
     /**
      * Opens the map of a state for the calling thread. The state machine must be an {@link io.venation.ledger.OrderedMap}, or that of
      * {@link NodeContext#ledger()}. This method and the map wait for the thread of the ledger, so do not use them on that thread.

@@ -45,9 +45,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param nodes    that had the frame on disk.
  */
 public record FrameProof(UUID streamId, long sequence, Digest digest, byte[] payload, List<Signer> nodes) {
-    /** Longest encoded proof. */
-    public static final int LENGTH_LIMIT = 1 << 17;
-
     private static final String MAGIC = "PF";
     private static final int VERSION = 1;
     private static final int HEAD_LIMIT = JournalControl.PEER_LIMIT + 1;

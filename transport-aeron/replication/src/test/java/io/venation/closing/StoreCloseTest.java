@@ -102,7 +102,7 @@ final class StoreCloseTest extends CloseContract {
                 scene,
                 store,
                 () -> store.get(digests, 1, view),
-                () -> store.copy(digests, 1, FRAME),
+                () -> store.copy(digests, FRAME),
                 () -> store.receipt(digests),
                 () -> store.scrub(Long.MAX_VALUE).doWork(0),
                 () -> store.scrub(1).skip(),

@@ -59,7 +59,7 @@ class FileTreeStoreTest {
                 ObjectReader.verifying(store, kernels, DigestAlgorithm.BLAKE3),
                 DirectoryReader.verifying(store, kernels, DigestAlgorithm.BLAKE3),
                 limits,
-                bytes -> {});
+                bytes -> {}, _ -> {});
     }
 
     @Test
@@ -70,7 +70,7 @@ class FileTreeStoreTest {
             final FileTreeImporter.Stored stored = storer.put(source.toRealPath());
             assertTrue(stored.isDirectory());
             final Path target = work.resolve("target" + seed);
-            final FileTreeRestorer.Restored restored = restorer.restoreDirectory(stored.root(), target);
+            final FileTreeRestorer.Restored restored = restorer.restoreDirectory(stored.root(), OptionalInt.empty(), target);
             TreeComparison.assertSameContents(source, target, "seed=" + seed);
             assertEquals(stored.bytes(), restored.bytes());
             assertEquals(stored.files(), restored.files());
@@ -109,7 +109,7 @@ class FileTreeStoreTest {
         final Digest root = nest(40);
         final DirectoryLimits limits = new DirectoryLimits(9, 100);
         final FileTreeException refused = assertThrows(
-                FileTreeException.class, () -> restorer(limits).restoreDirectory(root, work.resolve("target")));
+                FileTreeException.class, () -> restorer(limits).restoreDirectory(root, OptionalInt.empty(), work.resolve("target")));
         assertTrue(refused.getMessage().contains("describes more than 9 files"), refused.getMessage());
         final DirectoryReader reader = DirectoryReader.trusting(store);
         final Digest other = nest(41);
@@ -180,7 +180,7 @@ class FileTreeStoreTest {
         final Digest inner = writer.finish();
         writer.add(new DirectoryEntry.Directory(ByteName.of("a"), 0755, Instant.EPOCH, 1, inner));
         final Digest root = writer.finish();
-        assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(root, target));
+        assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(root, OptionalInt.empty(), target));
         assertFalse(Files.exists(outside.resolve("f")));
     }
 
@@ -202,12 +202,12 @@ class FileTreeStoreTest {
     void shouldRefuseATreeThatUnfoldsToMoreThanTheLimit() throws IOException {
         final Path target = work.resolve("target");
         final FileTreeException refused =
-                assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(nest(40), target));
+                assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(nest(40), OptionalInt.empty(), target));
         assertEquals(41, store.frameCount());
         assertTrue(refused.getMessage().contains("describes 2,199,023,255,550 files"), refused.getMessage());
         assertTrue(refused.getMessage().endsWith("--max-entries 2199023255550"), refused.getMessage());
         assertTrue(
-                assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(nest(70), target))
+                assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(nest(70), OptionalInt.empty(), target))
                         .getMessage()
                         .endsWith("--max-entries " + Long.MAX_VALUE),
                 "more than a long can count");
@@ -216,10 +216,10 @@ class FileTreeStoreTest {
         final Digest small = nest(4);
         for (final DirectoryLimits limits : List.of(new DirectoryLimits(29, 5), new DirectoryLimits(30, 4))) {
             assertThrows(
-                    FileTreeException.class, () -> restorer(limits).restoreDirectory(small, target), limits::toString);
+                    FileTreeException.class, () -> restorer(limits).restoreDirectory(small, OptionalInt.empty(), target), limits::toString);
             assertFalse(Files.exists(target));
         }
-        restorer(new DirectoryLimits(30, 5)).restoreDirectory(small, target);
+        restorer(new DirectoryLimits(30, 5)).restoreDirectory(small, OptionalInt.empty(), target);
         try (var paths = Files.walk(target)) {
             assertEquals(1 + 30, paths.count());
         }
@@ -233,10 +233,10 @@ class FileTreeStoreTest {
         Files.move(source.resolve("old"), source.resolve("new"));
         final Digest after = storer.put(source).root();
         final Path target = work.resolve("target");
-        restorer.restoreDirectory(before, target);
+        restorer.restoreDirectory(before, OptionalInt.empty(), target);
         for (final Digest root : new Digest[] {before, after}) {
             final FileTreeException e =
-                    assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(root, target));
+                    assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(root, OptionalInt.empty(), target));
             assertTrue(e.getMessage().contains("target: is not empty"), e.getMessage());
         }
         assertEquals("old", Files.readString(target.resolve("old")));
@@ -256,16 +256,16 @@ class FileTreeStoreTest {
                 ObjectReader.verifying(store, kernels, DigestAlgorithm.BLAKE3),
                 DirectoryReader.verifying(store, kernels, DigestAlgorithm.BLAKE3),
                 DirectoryLimits.DEFAULT,
-                _ -> obstacle.toFile().mkdir()); // a mode would not stop root
+                _ -> obstacle.toFile().mkdir(), _ -> {}); // a mode would not stop root
         final OmittedEntries omitted = new OmittedEntries();
         obstructed.continueAfterFailures(omitted);
-        assertEquals(new FileTreeRestorer.Restored(2, 2), obstructed.restoreDirectory(root, target));
+        assertEquals(new FileTreeRestorer.Restored(2, 2), obstructed.restoreDirectory(root, OptionalInt.empty(), target));
         assertEquals(
                 List.of("b"),
                 omitted.failed().stream().map(OmittedEntries.Entry::path).toList());
         assertEquals("c", Files.readString(target.resolve("c")));
         Files.delete(obstacle);
-        restorer.restoreDirectory(root, target);
+        restorer.restoreDirectory(root, OptionalInt.empty(), target);
         TreeComparison.assertSameContents(source, target, "second try");
     }
 
@@ -286,8 +286,8 @@ class FileTreeStoreTest {
                     if (bytes > 50_000) {
                         throw new IllegalStateException("killed");
                     }
-                });
-        assertThrows(IllegalStateException.class, () -> failing.restoreDirectory(root, target));
+                }, _ -> {});
+        assertThrows(IllegalStateException.class, () -> failing.restoreDirectory(root, OptionalInt.empty(), target));
         Files.writeString(target.resolve(".venation-0123456789abcdef-record"), "");
         Files.writeString(target.resolve(".venation-0123456789abcdef-7.part"), "half of it");
         for (final int length : new int[] {1, 50_000}) {
@@ -295,7 +295,7 @@ class FileTreeStoreTest {
             final Instant modified =
                     Files.getLastModifiedTime(source.resolve("a")).toInstant();
             Files.setLastModifiedTime(edited, FileTime.from(modified.minusSeconds(length)));
-            assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(root, target));
+            assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(root, OptionalInt.empty(), target));
             assertArrayEquals(new byte[length], Files.readAllBytes(edited));
         }
         Files.copy(
@@ -304,10 +304,10 @@ class FileTreeStoreTest {
                 StandardCopyOption.COPY_ATTRIBUTES,
                 StandardCopyOption.REPLACE_EXISTING);
         final Path inPlaceOfLink = Files.writeString(target.resolve("c"), "new");
-        assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(root, target));
+        assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(root, OptionalInt.empty(), target));
         assertEquals("new", Files.readString(inPlaceOfLink));
         Files.delete(inPlaceOfLink);
-        restorer.restoreDirectory(root, target);
+        restorer.restoreDirectory(root, OptionalInt.empty(), target);
         TreeComparison.assertSameContents(source, target, "second try");
     }
 
@@ -319,7 +319,7 @@ class FileTreeStoreTest {
         final Digest root = writer.finish();
         final Path target = work.resolve("target");
         final ObjectDamageException e =
-                assertThrows(ObjectDamageException.class, () -> restorer.restoreDirectory(root, target));
+                assertThrows(ObjectDamageException.class, () -> restorer.restoreDirectory(root, OptionalInt.empty(), target));
         assertEquals(ObjectFault.MISSING_FRAME, e.fault());
         assertEquals(missing, e.digest());
         try (var names = Files.list(target)) {

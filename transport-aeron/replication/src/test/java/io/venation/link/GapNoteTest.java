@@ -119,7 +119,7 @@ final class GapNoteTest {
         assertEquals("5 b 6", readFrom(5));
         assertEquals(List.of("0a", "6b"), listed());
         try (FrameJournal journal = FrameJournal.open(directory, Kernels.select(), SystemEpochClock.INSTANCE, false)) {
-            journal.retain(new Retention(1, Long.MAX_VALUE), 0);
+            journal.retain(new Retention(1, Long.MAX_VALUE), 0, _ -> {});
         }
         assertEquals("b 6", readFrom(6));
         assertEquals(List.of("6b"), listed());

@@ -162,7 +162,7 @@ final class MessageJournal implements AutoCloseable {
     }
 
     void keepLastSegment() throws IOException {
-        journal.retain(new Retention(1, Long.MAX_VALUE), 0);
+        journal.retain(new Retention(1, Long.MAX_VALUE), 0, _ -> {});
     }
 
     StreamEnd end() {

@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -181,8 +182,8 @@ final class ReplacedDirectoryTest {
                         if (bytes == LENGTH && isReplaced.compareAndSet(false, true)) {
                             replace(directory);
                         }
-                    });
-            assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(root, target));
+                    }, _ -> {});
+            assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(root, OptionalInt.empty(), target));
             assertTrue(isReplaced.get());
 
             isReplaced.set(false);

@@ -39,9 +39,9 @@ final class StoreFolder {
                 ObjectReader.verifying(frames, Kernels.select(), hash),
                 DirectoryReader.verifying(frames, Kernels.select(), hash),
                 DirectoryLimits.DEFAULT,
-                bytes -> {});
+                bytes -> {}, _ -> {});
         if (isDirectory) {
-            restorer.restoreDirectory(root, target);
+            restorer.restoreDirectory(root, OptionalInt.empty(), target);
         } else {
             restorer.restoreFile(root, OptionalInt.empty(), target);
         }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.venation.SmallProfile;
 import io.venation.file.FileTreeException;
 import io.venation.file.internal.target.TargetFileTree;
+import io.venation.file.internal.target.TargetOptions;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
 import io.venation.object.ByteName;
@@ -78,7 +79,7 @@ class TargetModesTest {
         try (Recording recording = new Recording()) {
             recording.enable("jdk.FileForce").withoutThreshold();
             recording.start();
-            new TargetFileTree(work.resolve("a/b"), new byte[0], false, null).close();
+            new TargetFileTree(work.resolve("a/b"), new byte[0], false, null, TargetOptions.refusing()).close();
             recording.dump(events);
         }
         final List<String> forced = RecordingFile.readAllEvents(events).stream()
@@ -97,7 +98,7 @@ class TargetModesTest {
                 new ProcessBuilder("mkfifo", work.resolve("fifo").toString())
                         .start()
                         .waitFor());
-        try (TargetFileTree target = new TargetFileTree(work, new byte[0], false, null)) {
+        try (TargetFileTree target = new TargetFileTree(work, new byte[0], false, null, TargetOptions.refusing())) {
             assertRefused("directory is a directory, but", () -> target.beginFile(Forger.bytes("directory"), 1));
             assertRefused("file is not a directory, but", () -> target.makeDirectory(Forger.bytes("file"), 0755));
             assertRefused("fifo is a FIFO, socket or device", () -> target.beginFile(Forger.bytes("fifo"), 1));

@@ -80,7 +80,7 @@ final class DistributedTransactionTest {
             final byte[] seen = null;
             final byte[] less = {90};
             final byte[] more = {110};
-            final TransactionClient client = new TransactionClient(host);
+            final TransactionClient client = new TransactionClient(host, 60_000, 20_000);
             final Digest paris = client.add(parisLedger, parisLedger::history);
             final Digest tokyo = client.add(tokyoLedger, tokyoLedger::history);
             new DistributedTransaction(client)
@@ -232,7 +232,7 @@ final class DistributedTransactionTest {
                 ModelLedger other = start(second, first)) {
             world.run(1_000);
             final LedgerNode participant = world.protocol(second, LedgerNode.class);
-            final TransactionClient client = new TransactionClient(hosts.get(second));
+            final TransactionClient client = new TransactionClient(hosts.get(second), 60_000, 20_000);
             final Digest paris =
                     world.protocol(first, LedgerNode.class).history().network();
             final Digest tokyo = client.add(participant, participant::history);
@@ -306,7 +306,7 @@ final class DistributedTransactionTest {
 
     /** Returns a client that queues the commands for one ledger during a cut. */
     private TransactionClient client(final Digest cutOff, final List<Runnable> queued, final MutableBoolean isCut) {
-        final TransactionClient client = new TransactionClient(hosts.get(first));
+        final TransactionClient client = new TransactionClient(hosts.get(first), 60_000, 20_000);
         for (final Digest node : List.of(first, second)) {
             final LedgerNode ledger = world.protocol(node, LedgerNode.class);
             client.add(
@@ -380,7 +380,7 @@ final class DistributedTransactionTest {
         try (ModelLedger _ = start(first, second)) {
             world.run(1_000);
             final Set<DirectBuffer> commands = new HashSet<>();
-            final TransactionClient client = new TransactionClient(hosts.get(first));
+            final TransactionClient client = new TransactionClient(hosts.get(first), 60_000, 20_000);
             final Digest paris = client.add(
                     (command, offset, length, withReceipt, then) -> {
                         commands.add(command);
@@ -409,7 +409,7 @@ final class DistributedTransactionTest {
         try (ModelLedger _ = start(first, second)) {
             world.run(1_000);
             final MutableInteger count = new MutableInteger();
-            final TransactionClient client = new TransactionClient(hosts.get(first));
+            final TransactionClient client = new TransactionClient(hosts.get(first), 60_000, 20_000);
             final Digest paris = client.add(
                     (command, offset, length, withReceipt, then) -> {
                         count.increment();
@@ -436,7 +436,7 @@ final class DistributedTransactionTest {
             final Host host = hosts.get(first);
             final LedgerNode ledger = world.protocol(first, LedgerNode.class);
             final MutableInteger delayMs = new MutableInteger();
-            final TransactionClient client = new TransactionClient(host);
+            final TransactionClient client = new TransactionClient(host, 60_000, 20_000);
             final Digest paris = client.add(
                     (command, offset, length, withReceipt, then) -> ledger.submit(
                             command,

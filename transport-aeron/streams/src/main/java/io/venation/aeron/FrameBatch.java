@@ -134,16 +134,6 @@ public final class FrameBatch {
     }
 
     /**
-     * Marks all frames as sealed, so that {@link #commit()} publishes them as they are. The caller has copied a sealed
-     * frame to each {@link FrameView#sealedAddress()}, and has aborted none.
-     *
-     * @throws IllegalStateException if nothing is claimed, or the batch is sealed.
-     */
-    public void markSealed() {
-        call(requireOpen(), FramePublication::markSealed);
-    }
-
-    /**
      * Seals the frames, unless they are sealed, and publishes them in order. If the publication has seal workers, one
      * of them seals the frames, and the caller can reuse this batch at once. The next {@code tryClaim}, {@code commit},
      * {@link FramePublication#flush()} or {@code close} then publishes the sealed frames.

@@ -6,11 +6,9 @@ import io.venation.aeron.internal.stream.ChannelPolicy;
 import io.venation.aeron.internal.stream.PlaneClient;
 import io.venation.aeron.internal.stream.StreamCalls;
 import io.venation.frame.LatticeFrame;
-import io.venation.frame.internal.OffHeap;
 import io.venation.frame.internal.OwnerThread;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.internal.DirectMemory;
-import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.seal.internal.FrameSealer;
 import io.venation.tuning.Profile;
 import java.util.Objects;
@@ -289,19 +287,6 @@ public final class FramePublication implements AutoCloseable {
         awaitFlushed();
         batch.sealHashed(sealer, nextSequence);
         batch.countSealed(counters);
-        isSealed = true;
-    }
-
-    void markSealed(final FrameBatch batch) {
-        requireUnsealed(batch);
-        awaitFlushed();
-        long payloadBytes = 0;
-        for (int i = 0; i < batch.count(); i++) {
-            payloadBytes += OffHeap.getU64(batch.frame(i).sealedAddress()
-                    + SealedFrameLayout.RECEIPT_OFFSET
-                    + ReceiptLayout.PAYLOAD_LENGTH_OFFSET);
-        }
-        counters.passedOn(batch.count(), payloadBytes);
         isSealed = true;
     }
 

@@ -2,29 +2,25 @@ package io.venation.aeron;
 
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.internal.SealedFrameLayout;
-import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.Objects;
-import org.agrona.BufferUtil;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Accesses one lattice frame of 12,288 bytes in place: as Agrona's buffer, in a memory segment, or as a byte buffer for
+ * Accesses one lattice frame of 12,288 bytes in place: as Agrona's buffer, at its address, or as a byte buffer for
  * file channels. Inside a claim the frame may be written. Inside a handler it must not be, because other readers share
  * it.
  *
  * <p>A flyweight: its owner moves it to other frames. Copy the bytes to use them later. One thread. Allocates nothing
- * after {@link #byteBuffer()} and {@link #segment()} have been called in each of a log's three terms.
+ * after {@link #byteBuffer()} has been called in each of a log's three terms.
  */
 public final class FrameView {
-    private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
     private static final int PAYLOAD_OFFSET = SealedFrameLayout.HEADER_LENGTH + SealedFrameLayout.FRAME_OFFSET;
 
     private final UnsafeBuffer frame = new UnsafeBuffer(0, 0);
     private final ByteBuffer[] logs = new ByteBuffer[3];
     private final ByteBuffer[] duplicates = new ByteBuffer[logs.length];
-    private final MemorySegment[] segments = new MemorySegment[logs.length];
     private int current;
 
     private final int sessionId;
@@ -61,25 +57,6 @@ public final class FrameView {
     }
 
     /**
-     * Returns the segment that contains the frame: a whole term buffer or staging batch, so that frames need no
-     * segments of their own. Its scope is global. The segment does not keep the memory mapped: Aeron unmaps it.
-     *
-     * @return a segment that has the frame's 12,288 bytes at {@link #segmentOffset()}.
-     */
-    public MemorySegment segment() {
-        return segments[log()];
-    }
-
-    /**
-     * Returns the start of the frame in {@link #segment()}.
-     *
-     * @return bytes from the start of the segment.
-     */
-    public long segmentOffset() {
-        return frame.wrapAdjustment();
-    }
-
-    /**
      * Returns the frame as a byte buffer, to read a file into it or to write it to a file.
      *
      * @return 12,288 bytes between position and limit, not from index 0. The next call resets both.
@@ -99,7 +76,6 @@ public final class FrameView {
             current = (current + 1) % logs.length;
             logs[current] = log;
             duplicates[current] = log.duplicate();
-            segments[current] = MEMORY.asSlice(BufferUtil.address(log), log.capacity());
         }
         return current;
     }

@@ -7,13 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.Publication;
 import io.aeron.Subscription;
 import io.aeron.driver.status.SystemCounterDescriptor;
-import io.venation.aeron.internal.stream.FrameImage;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.internal.SealedFrameLayout;
-import io.venation.hashing.Kernels;
-import io.venation.receipt.Suite;
-import io.venation.seal.FrameVerifier;
-import io.venation.seal.internal.FrameSealer;
 import io.venation.transfer.Turns;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -61,26 +56,6 @@ final class FramePublicationTest {
     private void open(final String channel) throws Exception {
         subscription = stream.subscribe(channel);
         publication = stream.publish(channel);
-    }
-
-    @Test
-    void shouldPassOnSealedFramesToAnImageThatSkipsSequences() throws Exception {
-        final Subscription raw = stream.plane.aeron().addSubscription(TestStream.WHOLE, stream.streamId);
-        open(TestStream.WHOLE);
-        Turns.until(raw::isConnected);
-        final FrameImage image = new FrameImage(
-                raw.imageAtIndex(0), () -> new FrameVerifier(Kernels.select(), Suite.DEFAULT), 0, null, null);
-        claim(1);
-        batch.frame(0).buffer().putLong(0, 4);
-        new FrameSealer(Kernels.select(), Suite.DEFAULT, true)
-                .seal(batch.frame(0).sealedAddress(), SealedFrameLayout.STRIDE, 1, 7, new int[] {Long.BYTES});
-        batch.markSealed();
-        commit();
-        image.skip(7);
-        final Recorder received = new Recorder();
-        Turns.until(() -> image.poll(received.each, 1) == 1);
-        assertEquals(List.of(7L), received.sequences);
-        assertEquals(Long.BYTES, publication.counters().payloadBytes());
     }
 
     /** Claims frames. If there is no space, the subscriber polls. */

@@ -6,7 +6,6 @@ import com.sun.management.ThreadMXBean;
 import io.venation.receipt.ReceiptFlyweight;
 import io.venation.seal.RejectReason;
 import io.venation.transfer.Turns;
-import java.lang.foreign.ValueLayout;
 import java.lang.management.ManagementFactory;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -40,7 +39,7 @@ final class PlaneAllocationTest {
         @Override
         public void onFrame(final FrameView frame, final ReceiptFlyweight receipt, final long position) {
             sum += frame.buffer().getLong(0)
-                    + frame.segment().get(ValueLayout.JAVA_LONG_UNALIGNED, frame.segmentOffset() + 8);
+                    + frame.byteBuffer().remaining();
             count++;
         }
 
@@ -101,7 +100,7 @@ final class PlaneAllocationTest {
         turn++;
         if (publication.tryClaim(batch, 3) >= 0) {
             final FrameView frame = batch.frame(0);
-            frame.segment().set(ValueLayout.JAVA_LONG_UNALIGNED, frame.segmentOffset(), turn);
+            frame.buffer().putLong(0, turn);
             batch.byteBuffers()[0].put((byte) turn);
             batch.abort(batch.count() / 2);
             if (batch.commit() < 0) {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.venation.SmallProfile;
 import io.venation.transfer.Turns;
-import java.lang.foreign.ValueLayout;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;
@@ -178,7 +177,7 @@ final class StreamModelTest {
         private void lone() {
             if (batch.count() == 0 && publication.tryClaim(claim) >= 0) {
                 final FrameView frame = claim.frame();
-                frame.segment().set(ValueLayout.JAVA_LONG_UNALIGNED, frame.segmentOffset(), nextValue);
+                frame.buffer().putLong(0, nextValue);
                 if (random.nextBoolean() || claim.payloadLength(8).commit() < 0) {
                     claim.abort();
                 } else {

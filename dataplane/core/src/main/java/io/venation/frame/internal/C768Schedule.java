@@ -67,19 +67,6 @@ public final class C768Schedule {
     }
 
     /**
-     * Returns the slot that activates a site. This is the inverse of {@link #activatedSite}.
-     *
-     * @param index linear index, 0..12,287.
-     * @return 0..767.
-     */
-    public static int slotOf(final int index) {
-        final int page = LatticeCoordinates.page(index);
-        // slot = page + 48k with 48k ≡ 16q (mod 256), so 3k ≡ q (mod 16); 11 is the inverse of 3
-        final int q = Math.floorMod(LatticeCoordinates.byteInPage(index) - page, PAGE_LENGTH) / SITES_PER_SLOT;
-        return page + PAGE_COUNT * (11 * q % 16);
-    }
-
-    /**
      * Computes the pages that a page sends gossip to: {@code (page + j·(fanOut + 1)^hop) mod 48} for 1 ≤ j ≤ fanOut, in
      * the order of j, without the page itself and without duplicates.
      *

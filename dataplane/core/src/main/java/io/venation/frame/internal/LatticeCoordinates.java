@@ -67,18 +67,6 @@ public final class LatticeCoordinates {
     }
 
     /**
-     * Applies the permutation σ several times: (page + n mod 48, byte + n mod 256). σ has order 768.
-     *
-     * @param index 0..12,287.
-     * @param times ≥ 0.
-     * @return 0..12,287.
-     */
-    public static int sigma(final int index, final long times) {
-        return index((int) ((page(index) + times % PAGE_COUNT) % PAGE_COUNT), (int)
-                ((byteInPage(index) + times % PAGE_LENGTH) % PAGE_LENGTH));
-    }
-
-    /**
      * Returns the placement slot of a digest: the 32 bytes, read as a big-endian integer, mod 12,288. Many digests
      * share a slot, so never use it as an identity.
      *

@@ -35,14 +35,10 @@ public final class MerkleTree {
      * Continues a tree without its entries.
      *
      * @param hasher owned by the caller's thread.
-     * @param start  the tree so far. It begins at entry 0 and is not changed.
-     * @throws IllegalArgumentException if it begins elsewhere.
+     * @param start  the tree so far. It is not changed.
      */
     public MerkleTree(final MerkleHasher hasher, final CompactRange start) {
         this.hasher = Objects.requireNonNull(hasher, "hasher");
-        if (start.begin() != 0) {
-            throw new IllegalArgumentException("begin=" + start.begin() + ": must be 0");
-        }
         final List<Digest> hashes = new ArrayList<>(start.hashes());
         final long size = start.end();
         for (int level = 0; level == 0 || size >> level > 0; level++) {
@@ -89,7 +85,7 @@ public final class MerkleTree {
                 hashes.add(levels.get(level).getLast());
             }
         }
-        return new CompactRange(hasher, 0, size(), hashes);
+        return new CompactRange(hasher, size(), hashes);
     }
 
     /**

@@ -17,21 +17,6 @@ public final class TreeShape {
     }
 
     /**
-     * Returns the number of full subtrees that cover a range.
-     *
-     * @param begin first entry, ≥ 0.
-     * @param end   end, exclusive, ≥ begin.
-     * @return 0..125.
-     */
-    static int count(final long begin, final long end) {
-        int count = 0;
-        for (long position = begin; position < end; position += 1L << level(position, end)) {
-            count++;
-        }
-        return count;
-    }
-
-    /**
      * Returns the number of siblings on the path from a node to the root.
      *
      * @param level level of the node.

@@ -36,12 +36,10 @@ public final class SendingThread implements AutoCloseable {
 
     private int seenBatchCount;
 
-    /** Prepares a daemon thread, which starts with the first sender. The handler gets the errors of outlets. */
-    public SendingThread(final String name, final ErrorHandler errorHandler) {
-        this(name, errorHandler, false);
-    }
-
-    /** Prepares the thread. If {@code isInvoked} is true, it never starts, and the owner calls {@link #doWork} instead. */
+    /**
+     * Prepares a daemon thread, which starts with the first sender. The handler gets the errors of outlets. If {@code isInvoked} is
+     * true, the thread never starts, and the owner calls {@link #doWork} instead.
+     */
     public SendingThread(final String name, final ErrorHandler errorHandler, final boolean isInvoked) {
         this(name, errorHandler, isInvoked, false);
     }

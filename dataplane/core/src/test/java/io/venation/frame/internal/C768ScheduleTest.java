@@ -4,9 +4,7 @@ import static io.venation.frame.internal.C768Schedule.CYCLE_LENGTH;
 import static io.venation.frame.internal.C768Schedule.SITES_PER_SLOT;
 import static io.venation.frame.internal.C768Schedule.activatedSite;
 import static io.venation.frame.internal.C768Schedule.gossipTargets;
-import static io.venation.frame.internal.C768Schedule.slotOf;
 import static io.venation.frame.internal.LatticeCoordinates.index;
-import static io.venation.frame.internal.LatticeCoordinates.sigma;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -26,9 +24,6 @@ class C768ScheduleTest {
             assertEquals(index(4, 100 + j), activatedSite(100, j));
             assertEquals(index(10, (250 + j) % 256), activatedSite(250, j));
         }
-        assertEquals(240, slotOf(index(0, 255)));
-        assertEquals(404, slotOf(index(20, 153)));
-        assertEquals(767, slotOf(index(47, 255)));
     }
 
     @Test
@@ -39,8 +34,6 @@ class C768ScheduleTest {
                 final int site = activatedSite(slot, j);
                 assertFalse(activated.get(site), "slot=" + slot + " j=" + j);
                 activated.set(site);
-                assertEquals(slot, slotOf(site));
-                assertEquals(site, sigma(activatedSite(0, j), slot));
             }
         }
         assertEquals(LatticeFrame.LENGTH, activated.cardinality());

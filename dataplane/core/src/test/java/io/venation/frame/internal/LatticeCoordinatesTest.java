@@ -5,7 +5,6 @@ import static io.venation.frame.internal.LatticeCoordinates.distance;
 import static io.venation.frame.internal.LatticeCoordinates.index;
 import static io.venation.frame.internal.LatticeCoordinates.page;
 import static io.venation.frame.internal.LatticeCoordinates.placementSlot;
-import static io.venation.frame.internal.LatticeCoordinates.sigma;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +12,6 @@ import io.venation.frame.LatticeFrame;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.math.BigInteger;
-import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -76,35 +74,8 @@ class LatticeCoordinatesTest {
             assertEquals(ab, distance(b, a), message);
             assertEquals(a == b, ab == 0, message);
             assertTrue(distance(a, c) <= ab + distance(b, c), message);
-            final int times = random.nextInt(2_000);
-            assertEquals(ab, distance(sigma(a, times), sigma(b, times)), message);
         }
         assertTrue(largest <= LatticeCoordinates.MAX_DISTANCE);
-    }
-
-    @Test
-    void shouldHaveSixteenSigmaOrbitsOf768() {
-        assertEquals(index(4, 100), sigma(0, 100));
-        assertEquals(index(16, 0), sigma(0, 256));
-        assertEquals(index(47, 255), sigma(0, 767));
-        final BitSet seen = new BitSet();
-        int orbits = 0;
-        for (int start = 0; start < LatticeFrame.LENGTH; start++) {
-            if (seen.get(start)) {
-                continue;
-            }
-            orbits++;
-            int length = 0;
-            int site = start;
-            do {
-                seen.set(site);
-                site = sigma(site, 1);
-                length++;
-                assertEquals(site, sigma(start, length));
-            } while (site != start);
-            assertEquals(768, length);
-        }
-        assertEquals(16, orbits);
     }
 
     private static int slotOf(final byte[] address) {

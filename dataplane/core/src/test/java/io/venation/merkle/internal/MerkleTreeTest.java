@@ -1,12 +1,9 @@
 package io.venation.merkle.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.merkle.MerkleHasher;
-import io.venation.receipt.Digest;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class MerkleTreeTest {
@@ -54,12 +51,5 @@ final class MerkleTreeTest {
                 assertSameSince(start, grown(tree, SIZE));
             }
         }
-    }
-
-    @Test
-    void shouldRefuseARangeThatBeginsLater() {
-        final List<Digest> hashes = List.of(hasher.empty());
-        assertThrows(
-                IllegalArgumentException.class, () -> new MerkleTree(hasher, new CompactRange(hasher, 1, 2, hashes)));
     }
 }

@@ -154,7 +154,7 @@ final class MessageSenderTest {
 
     @Test
     void shouldWakeTheSleepingThread() throws InterruptedException {
-        try (SendingThread thread = new SendingThread("sender-test", Throwable::printStackTrace)) {
+        try (SendingThread thread = new SendingThread("sender-test", Throwable::printStackTrace, false)) {
             final MessageSender served =
                     thread.add(encoder, outlet, new MessageSender.Options(1, 4_096, false, () -> 0, () -> 0));
             final Thread running = Thread.getAllStackTraces().keySet().stream()

@@ -448,7 +448,7 @@ public class ReplicatedStateMachine {
             }
         });
         clients.sort();
-        log = new MerkleTree(hasher, new CompactRange(hasher, 0, state.height(), List.copyOf(hashes)));
+        log = new MerkleTree(hasher, new CompactRange(hasher, state.height(), List.copyOf(hashes)));
     }
 
     /**

@@ -107,11 +107,6 @@ public final class DirectoryHandle implements AutoCloseable {
         return descriptor;
     }
 
-    /** Returns the path by which the directory was opened, for messages. */
-    public Path path() {
-        return path;
-    }
-
     public Path path(final Path name) {
         return path.resolve(name);
     }

@@ -83,22 +83,6 @@ public final class FileTreeRestorer {
     public record Restored(long bytes, long files) {}
 
     /**
-     * Creates a restorer that logs its warnings.
-     *
-     * @param files       reads files.
-     * @param directories reads directories of the same source.
-     * @param limits      of the file trees.
-     * @param progress    called about every hundred kilobytes with the number of bytes so far.
-     */
-    public FileTreeRestorer(
-            final ObjectReader files,
-            final DirectoryReader directories,
-            final DirectoryLimits limits,
-            final LongConsumer progress) {
-        this(files, directories, limits, progress, CopiedModes::log);
-    }
-
-    /**
      * Creates a restorer.
      *
      * @param files       reads files.
@@ -162,17 +146,6 @@ public final class FileTreeRestorer {
         return Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)
                 ? FileState.of(target, LinkOption.NOFOLLOW_LINKS).mode() & OWNER_ALL
                 : PRIVATE_FILE;
-    }
-
-    /**
-     * Writes a file tree whose top directory has no known mode. Only the owner can access the target.
-     *
-     * @param root   of a directory.
-     * @param target as for {@link #restoreDirectory(Digest, OptionalInt, Path)}.
-     * @return the totals.
-     */
-    public Restored restoreDirectory(final Digest root, final Path target) {
-        return restoreDirectory(root, OptionalInt.empty(), target);
     }
 
     /**

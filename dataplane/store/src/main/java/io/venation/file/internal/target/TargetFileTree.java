@@ -69,7 +69,7 @@ public final class TargetFileTree implements AutoCloseable {
     private boolean isClosed;
 
     /**
-     * Opens a root with {@link TargetOptions#refusing}.
+     * Opens a root.
      *
      * @param root   absolute path of a directory, which is created if it does not exist.
      * @param top    path of the source's copy below the root; empty if the contents of the source go into the root
@@ -79,12 +79,6 @@ public final class TargetFileTree implements AutoCloseable {
      * @throws IOException   if the root cannot be created or written.
      * @throws FileTreeException if the source cannot have the name {@code top}.
      */
-    public TargetFileTree(final Path root, final byte[] top, final boolean isFile, final SourceMark origin)
-            throws IOException {
-        this(root, top, isFile, origin, TargetOptions.refusing());
-    }
-
-    /** Opens a root with options. */
     public TargetFileTree(
             final Path root,
             final byte[] top,

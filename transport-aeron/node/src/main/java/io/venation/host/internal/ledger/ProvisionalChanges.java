@@ -37,11 +37,6 @@ public final class ProvisionalChanges {
         });
     }
 
-    /** Returns how many provisional writes wait for the ledger, as far as this node knows. */
-    public int provisionalCount() {
-        return replica.call(() -> replica.node().provisionalWrites().waitingCount());
-    }
-
     /** Returns the entries that provisional writes have changed, and how many of these writes the ledger has not merged yet. */
     public NodeClient.ProvisionalEntries provisionalEntries(final byte... prefix) {
         return replica.call(() -> new NodeClient.ProvisionalEntries(

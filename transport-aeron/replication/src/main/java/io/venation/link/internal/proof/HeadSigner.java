@@ -372,7 +372,7 @@ public final class HeadSigner implements AutoCloseable {
         }
         final SegmentHeader header = control.header();
         segment = new SegmentHeader(header.streamId(), header.suite(), header.segmentFrames(), first, head);
-        tree = new CompactRange(hasher, 0);
+        tree = new CompactRange(hasher);
         chain.reset(first, head);
         latest = Math.max(latest, first);
         return true;

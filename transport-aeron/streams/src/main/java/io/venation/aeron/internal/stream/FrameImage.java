@@ -315,15 +315,6 @@ public final class FrameImage {
         }
     }
 
-    /**
-     * Accepts that the sender leaves out frames. All frames before them must have been delivered.
-     *
-     * @param count number of sequences to skip, ≥ 0.
-     */
-    public void skip(final int count) {
-        nextSequence += count;
-    }
-
     /** Waits until no worker reads the terms. Nothing is delivered afterwards. */
     public void close() {
         isStopped = true;
