@@ -1,6 +1,7 @@
 package io.venation.host.internal.ledger;
 
 import io.venation.graph.NodeVisitor;
+import io.venation.graph.ReachableFrames;
 import io.venation.graph.internal.RootWalk;
 import io.venation.hashing.FrameKernels;
 import io.venation.host.internal.cluster.LogCheck;
@@ -43,7 +44,7 @@ final class StateStore {
         try {
             final Set<Digest> damaged = damagedRoots(store);
             if (damaged.isEmpty() && !store.mayLackRoots()) {
-                StateSweep.run(store, kernels);
+                store.sweep(ReachableFrames::visit);
                 return store;
             }
             store.close();
