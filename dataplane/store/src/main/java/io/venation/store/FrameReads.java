@@ -17,7 +17,6 @@ final class FrameReads {
     private final Segments segments;
     private final FrameTable table;
     private final FrameRepair repair;
-    private final DigestVerifier verifier;
     private final SlotVerifier slotVerifier;
     private final long[] slots = new long[FrameStore.MAX_COUNT];
 
@@ -32,7 +31,7 @@ final class FrameReads {
         this.table = table;
         this.repair = repair;
         isVerified = options.verifyPolicy() == VerifyPolicy.ALWAYS;
-        verifier = new DigestVerifier(kernels, options.suite().digestAlgorithm());
+        final DigestVerifier verifier = new DigestVerifier(kernels, options.suite().digestAlgorithm());
         slotVerifier = new SlotVerifier(segments, verifier, arena);
     }
 

@@ -15,9 +15,11 @@ public interface ConnectionHandler {
      * Installs new keys for receiving. The old ones remain valid, because the peer uses them until it has the numbers.
      *
      * @param keys of the new connection.
-     * @return the numbers of the keys, unique in this process, for the peer.
+     * @return the numbers of the keys, unique in this process, for the peer. By default, the handler receives no datagrams.
      */
-    KeyNumbers onConnect(ConnectionKeys keys);
+    default KeyNumbers onConnect(final ConnectionKeys keys) {
+        return KeyNumbers.NO_DATAGRAMS;
+    }
 
     /**
      * Starts sending under new keys, because the peer has installed them.
@@ -25,7 +27,7 @@ public interface ConnectionHandler {
      * @param keys    as in {@link #onConnect}.
      * @param numbers of the keys, for the datagrams of this process.
      */
-    void onReady(ConnectionKeys keys, KeyNumbers numbers);
+    default void onReady(final ConnectionKeys keys, final KeyNumbers numbers) {}
 
     /**
      * Receives the output for messages to the other node. It replaces that of an older connection.

@@ -7,6 +7,9 @@ package io.venation.security.internal;
  * @param receiver under which the peer's receiving endpoints send their answers.
  */
 public record KeyNumbers(int sender, int receiver) {
+    /** The numbers of a process that receives no datagrams. */
+    public static final KeyNumbers NO_DATAGRAMS = new KeyNumbers(0, 1);
+
     /**
      * Checks the numbers, because one key for two endpoints would use the same nonces twice.
      *

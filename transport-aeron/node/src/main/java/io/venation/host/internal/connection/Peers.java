@@ -44,8 +44,6 @@ public final class Peers implements AutoCloseable {
     private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(30);
     /** Shortest time between two attempts to connect. */
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    /** The numbers of a process that receives no datagrams. */
-    public static final KeyNumbers NO_DATAGRAMS = new KeyNumbers(0, 1);
 
     /** Decodes the messages of all connections. */
     @FunctionalInterface
@@ -98,7 +96,7 @@ public final class Peers implements AutoCloseable {
             wasStranger = !isMember.test(node);
             if (wasStranger) {
                 memberKeys = null;
-                return NO_DATAGRAMS;
+                return KeyNumbers.NO_DATAGRAMS;
             }
             if (datagrams == null) {
                 datagrams = datagramKeys.add(isClient);
@@ -109,7 +107,7 @@ public final class Peers implements AutoCloseable {
 
         @Override
         public void onReady(final ConnectionKeys connected, final KeyNumbers numbers) {
-            if (memberKeys != null && !numbers.equals(NO_DATAGRAMS)) {
+            if (memberKeys != null && !numbers.equals(KeyNumbers.NO_DATAGRAMS)) {
                 datagramKeys.sendUnder(datagrams, memberKeys, numbers);
             }
         }

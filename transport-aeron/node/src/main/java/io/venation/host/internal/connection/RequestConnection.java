@@ -16,8 +16,6 @@ import io.venation.ledger.Epoch;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
 import io.venation.security.internal.ConnectionHandler;
-import io.venation.security.internal.ConnectionKeys;
-import io.venation.security.internal.KeyNumbers;
 import io.venation.security.internal.MessageOutput;
 import io.venation.security.internal.SecureClient;
 import java.io.ByteArrayOutputStream;
@@ -68,16 +66,6 @@ public final class RequestConnection implements AutoCloseable {
     private static final class Answers implements ConnectionHandler {
         /** Contains a {@link MessageOutput}, then messages, and an exception if the connection is lost or has ended. */
         private final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
-
-        @Override
-        public KeyNumbers onConnect(final ConnectionKeys keys) {
-            return Peers.NO_DATAGRAMS;
-        }
-
-        @Override
-        public void onReady(final ConnectionKeys keys, final KeyNumbers numbers) {
-            // messages need no keys of their own
-        }
 
         @Override
         public void onOpen(final MessageOutput output) {

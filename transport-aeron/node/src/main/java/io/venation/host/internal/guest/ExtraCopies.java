@@ -22,8 +22,6 @@ import io.venation.internal.codec.node.ReadFramesEncoder;
 import io.venation.receipt.Digest;
 import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.security.internal.ConnectionHandler;
-import io.venation.security.internal.ConnectionKeys;
-import io.venation.security.internal.KeyNumbers;
 import io.venation.security.internal.MessageOutput;
 import io.venation.security.internal.SecureClient;
 import io.venation.store.MappedFrameStore;
@@ -223,16 +221,6 @@ final class ExtraCopies implements ConnectionHandler, AutoCloseable {
             }
             FrameAnswer.send(output, List.of(new FrameAnswer(wanted, found)));
         }
-    }
-
-    @Override
-    public KeyNumbers onConnect(final ConnectionKeys keys) {
-        return Peers.NO_DATAGRAMS;
-    }
-
-    @Override
-    public void onReady(final ConnectionKeys keys, final KeyNumbers numbers) {
-        // messages need no keys of their own
     }
 
     @Override

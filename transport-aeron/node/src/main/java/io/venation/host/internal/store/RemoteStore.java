@@ -24,8 +24,6 @@ import io.venation.ledger.StateProof;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
 import io.venation.security.internal.ConnectionHandler;
-import io.venation.security.internal.ConnectionKeys;
-import io.venation.security.internal.KeyNumbers;
 import io.venation.security.internal.MessageOutput;
 import io.venation.security.internal.SecureClient;
 import java.io.IOException;
@@ -207,16 +205,6 @@ public final class RemoteStore implements StoreAccess, ConnectionHandler {
     }
 
     // ---- messages of the node
-
-    @Override
-    public KeyNumbers onConnect(final ConnectionKeys keys) {
-        return Peers.NO_DATAGRAMS;
-    }
-
-    @Override
-    public void onReady(final ConnectionKeys keys, final KeyNumbers numbers) {
-        // messages need no keys of their own
-    }
 
     @Override
     public void onOpen(final MessageOutput opened) {

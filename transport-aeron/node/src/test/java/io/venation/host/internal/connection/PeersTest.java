@@ -104,7 +104,7 @@ class PeersTest {
     private final class Receiver implements ConnectionHandler {
         @Override
         public KeyNumbers onConnect(final ConnectionKeys connection) {
-            return Peers.NO_DATAGRAMS;
+            return KeyNumbers.NO_DATAGRAMS;
         }
 
         @Override
@@ -160,7 +160,7 @@ class PeersTest {
     void shouldLetANewMemberConnectAgain() throws Exception {
         final ConnectionHandler early = peers.accept(TrustedNode.unnamed(NodeId.of(other), List.of(), ""));
         isMember = false;
-        assertEquals(Peers.NO_DATAGRAMS, early.onConnect(null));
+        assertEquals(KeyNumbers.NO_DATAGRAMS, early.onConnect(null));
         isMember = true;
         final UnsafeBuffer message = new UnsafeBuffer(message(1));
         assertThrows(IOException.class, () -> early.onMessage(message, message.capacity()));

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.venation.host.Invitation;
 import io.venation.host.internal.connection.AnswerSender;
-import io.venation.host.internal.connection.Peers;
 import io.venation.host.internal.runtime.NodeFiles;
 import io.venation.internal.codec.node.AdmittedEncoder;
 import io.venation.internal.codec.node.GetWorkDecoder;
@@ -51,7 +50,7 @@ final class VisitorTest {
 
         @Override
         public KeyNumbers onConnect(final ConnectionKeys keys) {
-            return Peers.NO_DATAGRAMS;
+            return KeyNumbers.NO_DATAGRAMS;
         }
 
         @Override
