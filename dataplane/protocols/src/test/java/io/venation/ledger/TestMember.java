@@ -15,6 +15,7 @@ import io.venation.store.LocalStore;
 import io.venation.store.MemoryFrameStore;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.agrona.DirectBuffer;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /** A member with a real key, a store, and a machine with an {@link OrderedMap}. */
@@ -72,7 +73,13 @@ public final class TestMember implements AutoCloseable {
 
     public List<Answer> apply(final long timeMs, final LogCommand command) {
         final int length = frame.seal(command);
-        return machine.apply(timeMs, frame.entry(), 0, length);
+        return apply(timeMs, frame.entry(), 0, length);
+    }
+
+    public List<Answer> apply(final long timeMs, final DirectBuffer entry, final int offset, final int length) {
+        final List<Answer> answers = machine.apply(timeMs, entry, offset, length, null);
+        machine.endEntry();
+        return answers;
     }
 
     public Answer answer(final long timeMs, final LogCommand command) {

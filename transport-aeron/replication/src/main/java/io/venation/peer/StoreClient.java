@@ -158,15 +158,6 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
     }
 
     /**
-     * Returns the name of the server, for messages.
-     *
-     * @return host and port.
-     */
-    public String name() {
-        return session.address();
-    }
-
-    /**
      * {@inheritDoc}
      *
      * <p>Valid until the next call. Each call takes a round trip; use {@link #fetch} for several frames. A {@link #fetch} of only

@@ -120,7 +120,7 @@ public final class NodeConnections implements AutoCloseable {
      * @throws IOException if there is no space for its files.
      */
     public EmbeddedDriver launchDriver(final LineOptions options, final long silenceNs) throws IOException {
-        driver = EmbeddedDriver.launch(options, silenceNs, datagramKeys);
+        driver = EmbeddedDriver.launch(options, silenceNs, datagramKeys, null);
         return driver;
     }
 

@@ -83,25 +83,11 @@ public final class EmbeddedDriver implements AutoCloseable {
      * @throws IOException if there is no space for its files.
      */
     public static EmbeddedDriver launch(final LineOptions options, final long silenceNs) throws IOException {
-        return launch(options, silenceNs, new DatagramKeys());
+        return launch(options, silenceNs, new DatagramKeys(), null);
     }
 
     /**
-     * Starts a driver and connects to it. Errors go to the log.
-     *
-     * @param options   for streams to other machines.
-     * @param silenceNs after which a stream ends, {@link #LOCAL_SILENCE_NS} or {@link #LINE_SILENCE_NS}.
-     * @param keys      for encrypted channels.
-     * @return the running driver.
-     * @throws IOException if there is no space for its files.
-     */
-    public static EmbeddedDriver launch(final LineOptions options, final long silenceNs, final DatagramKeys keys)
-            throws IOException {
-        return launch(options, silenceNs, keys, null);
-    }
-
-    /**
-     * Starts the driver of a node on one shared thread and connects to it. Errors go to the log.
+     * Starts a driver and connects to it. With {@code nodes}, it runs on one shared thread. Errors go to the log.
      *
      * @param options   for streams to other machines.
      * @param silenceNs after which a stream ends, {@link #LOCAL_SILENCE_NS} or {@link #LINE_SILENCE_NS}.

@@ -214,24 +214,13 @@ public class ReplicatedStateMachine {
         return plans.isClosed();
     }
 
-    /**
-     * Applies an entry that a node has signed. Only this node can use its clients. Unlike the public overload, this method can defer a
-     * state that no receipt needs. Call {@link #endEntry} before the next entry or timer.
-     */
-    List<Answer> apply(
-            final long timeMs, final DirectBuffer entry, final int offset, final int length, final Digest node) {
-        sender = node;
-        passedCount++;
-        return execute(timeMs, entry, offset, length);
-    }
-
     /** Returns whether the last entry has deferred its state. */
     boolean isStateDeferred() {
         return isStateDeferred;
     }
 
     /** Makes the state that the last entry has deferred, if there is one. The state does not depend on the time of this call. */
-    void endEntry() {
+    public void endEntry() {
         if (isStateDeferred) {
             isStateDeferred = false;
             makeState();
@@ -239,22 +228,17 @@ public class ReplicatedStateMachine {
     }
 
     /**
-     * Applies an entry of the log.
+     * Applies an entry of the log. It can defer a state that no receipt needs. Call {@link #endEntry} before the next entry or timer.
      *
      * @param timeMs of the entry, from the clock of the leader. It can go back.
-     * @param entry  contains the entry.
-     * @param offset of the first byte.
-     * @param length in bytes.
+     * @param node   has signed the entry, if the members do not trust each other. Only this node can use its clients.
      * @return answers for the client that has sent the entry. If the code is {@link Code#STATE_MISSING}, nothing has
      *     happened: fetch and pin {@link #missingState}, then apply the same entry again.
      */
-    public List<Answer> apply(final long timeMs, final DirectBuffer entry, final int offset, final int length) {
-        final List<Answer> answers = execute(timeMs, entry, offset, length);
-        endEntry();
-        return answers;
-    }
-
-    private List<Answer> execute(final long timeMs, final DirectBuffer entry, final int offset, final int length) {
+    public List<Answer> apply(
+            final long timeMs, final DirectBuffer entry, final int offset, final int length, final Digest node) {
+        sender = node;
+        passedCount++;
         final LogCommand content;
         try {
             content = frame.read(entry, offset, length);

@@ -54,7 +54,7 @@ final class LedgerClientTest {
             frameCount++;
         }
         if (isConnected && !isLossy) {
-            answers.addAll(member.machine.apply(TimeUnit.NANOSECONDS.toMillis(nowNs), entry, 0, length));
+            answers.addAll(member.apply(TimeUnit.NANOSECONDS.toMillis(nowNs), entry, 0, length));
         }
         return isConnected;
     }

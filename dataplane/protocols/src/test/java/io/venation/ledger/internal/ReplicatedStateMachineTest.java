@@ -201,18 +201,18 @@ final class ReplicatedStateMachineTest {
             entry.putByte(index, (byte) (entry.getByte(index) ^ 4));
             assertEquals(
                     Code.DAMAGED,
-                    member.machine.apply(TIME_MS, entry, 3, length).getFirst().code());
+                    member.apply(TIME_MS, entry, 3, length).getFirst().code());
             entry.putByte(index, (byte) (entry.getByte(index) ^ 4));
         }
         for (int shorter = 0; shorter < length; shorter++) {
             assertEquals(
                     Code.DAMAGED,
-                    member.machine.apply(TIME_MS, entry, 3, shorter).getFirst().code());
+                    member.apply(TIME_MS, entry, 3, shorter).getFirst().code());
         }
         assertEquals(height, member.machine.height());
         assertEquals(
                 Code.APPLIED,
-                member.machine.apply(TIME_MS, entry, 3, length).getFirst().code());
+                member.apply(TIME_MS, entry, 3, length).getFirst().code());
         assertTrue(length < ReceiptLayout.LENGTH + 100);
     }
 
@@ -283,7 +283,7 @@ final class ReplicatedStateMachineTest {
             padded.putBytes(SealedFrameLayout.FRAME_OFFSET, member.frame.payload());
             new FrameSealer(member.kernels, Suite.DEFAULT, false)
                     .seal(address, SealedFrameLayout.LENGTH, 1, 0, new int[] {LatticeFrame.LENGTH});
-            final List<Answer> answers = member.machine.apply(
+            final List<Answer> answers = member.apply(
                     TIME_MS, padded, SealedFrameLayout.RECEIPT_OFFSET, ReceiptLayout.LENGTH + LatticeFrame.LENGTH);
             assertEquals(Code.DAMAGED, answers.getFirst().code());
         }
