@@ -184,8 +184,7 @@ abstract class Blake3Test {
                     final Blake3 parallel = Blake3.keyed(kernels(), KEY);
                     parallel.update(input, 0, first);
                     updateParallel(parallel, MemorySegment.ofArray(input).asSlice(first, length - first), 3);
-                    assertArrayEquals(
-                            sequential.digest(), parallel.digest(), "length=" + length + " first=" + first);
+                    assertArrayEquals(sequential.digest(), parallel.digest(), "length=" + length + " first=" + first);
                 }
             }
         }

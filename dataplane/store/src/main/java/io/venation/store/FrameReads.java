@@ -31,7 +31,8 @@ final class FrameReads {
         this.table = table;
         this.repair = repair;
         isVerified = options.verifyPolicy() == VerifyPolicy.ALWAYS;
-        final DigestVerifier verifier = new DigestVerifier(kernels, options.suite().digestAlgorithm());
+        final DigestVerifier verifier =
+                new DigestVerifier(kernels, options.suite().digestAlgorithm());
         slotVerifier = new SlotVerifier(segments, verifier, arena);
     }
 

@@ -47,7 +47,9 @@ final class DamagedHintsTest {
             journal.force();
             journal.control().peer("b").durable(END - 1, 1);
             journal.retain(
-                    new Retention(3 * NumberedFrames.segmentLength(SegmentFormat.PACKED_BYTES), Long.MAX_VALUE), 0, _ -> {});
+                    new Retention(3 * NumberedFrames.segmentLength(SegmentFormat.PACKED_BYTES), Long.MAX_VALUE),
+                    0,
+                    _ -> {});
         }
         return directory;
     }

@@ -579,7 +579,12 @@ class FrameJournalTest {
                 Files.setLastModifiedTime(
                         SegmentFiles.path(directory(), (long) day * NumberedFrames.SEGMENT_FRAMES),
                         FileTime.fromMillis(nowMs));
-                oneWeek.apply(directory(), journal.control(), nowMs, (restarts && day >= 10 ? day - 10 : day) * dayMs, _ -> {});
+                oneWeek.apply(
+                        directory(),
+                        journal.control(),
+                        nowMs,
+                        (restarts && day >= 10 ? day - 10 : day) * dayMs,
+                        _ -> {});
                 final long oldestDays = day - journal.control().first() / NumberedFrames.SEGMENT_FRAMES;
                 assertTrue(
                         oldestDays >= Math.min(day, 7) && oldestDays <= longestDays,
@@ -610,7 +615,8 @@ class FrameJournalTest {
             frames.append(journal, 3 * NumberedFrames.SEGMENT_FRAMES);
             journal.force();
             final long aheadMs = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(30);
-            new Retention(Long.MAX_VALUE, TimeUnit.DAYS.toMillis(7)).apply(directory(), journal.control(), aheadMs, 0, _ -> {});
+            new Retention(Long.MAX_VALUE, TimeUnit.DAYS.toMillis(7))
+                    .apply(directory(), journal.control(), aheadMs, 0, _ -> {});
             assertEquals(0, journal.control().first());
         }
     }

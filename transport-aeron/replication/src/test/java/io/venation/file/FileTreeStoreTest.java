@@ -59,7 +59,8 @@ class FileTreeStoreTest {
                 ObjectReader.verifying(store, kernels, DigestAlgorithm.BLAKE3),
                 DirectoryReader.verifying(store, kernels, DigestAlgorithm.BLAKE3),
                 limits,
-                bytes -> {}, _ -> {});
+                bytes -> {},
+                _ -> {});
     }
 
     @Test
@@ -70,7 +71,8 @@ class FileTreeStoreTest {
             final FileTreeImporter.Stored stored = storer.put(source.toRealPath());
             assertTrue(stored.isDirectory());
             final Path target = work.resolve("target" + seed);
-            final FileTreeRestorer.Restored restored = restorer.restoreDirectory(stored.root(), OptionalInt.empty(), target);
+            final FileTreeRestorer.Restored restored =
+                    restorer.restoreDirectory(stored.root(), OptionalInt.empty(), target);
             TreeComparison.assertSameContents(source, target, "seed=" + seed);
             assertEquals(stored.bytes(), restored.bytes());
             assertEquals(stored.files(), restored.files());
@@ -109,7 +111,8 @@ class FileTreeStoreTest {
         final Digest root = nest(40);
         final DirectoryLimits limits = new DirectoryLimits(9, 100);
         final FileTreeException refused = assertThrows(
-                FileTreeException.class, () -> restorer(limits).restoreDirectory(root, OptionalInt.empty(), work.resolve("target")));
+                FileTreeException.class,
+                () -> restorer(limits).restoreDirectory(root, OptionalInt.empty(), work.resolve("target")));
         assertTrue(refused.getMessage().contains("describes more than 9 files"), refused.getMessage());
         final DirectoryReader reader = DirectoryReader.trusting(store);
         final Digest other = nest(41);
@@ -201,13 +204,15 @@ class FileTreeStoreTest {
     @Test
     void shouldRefuseATreeThatUnfoldsToMoreThanTheLimit() throws IOException {
         final Path target = work.resolve("target");
-        final FileTreeException refused =
-                assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(nest(40), OptionalInt.empty(), target));
+        final FileTreeException refused = assertThrows(
+                FileTreeException.class, () -> restorer.restoreDirectory(nest(40), OptionalInt.empty(), target));
         assertEquals(41, store.frameCount());
         assertTrue(refused.getMessage().contains("describes 2,199,023,255,550 files"), refused.getMessage());
         assertTrue(refused.getMessage().endsWith("--max-entries 2199023255550"), refused.getMessage());
         assertTrue(
-                assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(nest(70), OptionalInt.empty(), target))
+                assertThrows(
+                                FileTreeException.class,
+                                () -> restorer.restoreDirectory(nest(70), OptionalInt.empty(), target))
                         .getMessage()
                         .endsWith("--max-entries " + Long.MAX_VALUE),
                 "more than a long can count");
@@ -216,7 +221,9 @@ class FileTreeStoreTest {
         final Digest small = nest(4);
         for (final DirectoryLimits limits : List.of(new DirectoryLimits(29, 5), new DirectoryLimits(30, 4))) {
             assertThrows(
-                    FileTreeException.class, () -> restorer(limits).restoreDirectory(small, OptionalInt.empty(), target), limits::toString);
+                    FileTreeException.class,
+                    () -> restorer(limits).restoreDirectory(small, OptionalInt.empty(), target),
+                    limits::toString);
             assertFalse(Files.exists(target));
         }
         restorer(new DirectoryLimits(30, 5)).restoreDirectory(small, OptionalInt.empty(), target);
@@ -235,8 +242,8 @@ class FileTreeStoreTest {
         final Path target = work.resolve("target");
         restorer.restoreDirectory(before, OptionalInt.empty(), target);
         for (final Digest root : new Digest[] {before, after}) {
-            final FileTreeException e =
-                    assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(root, OptionalInt.empty(), target));
+            final FileTreeException e = assertThrows(
+                    FileTreeException.class, () -> restorer.restoreDirectory(root, OptionalInt.empty(), target));
             assertTrue(e.getMessage().contains("target: is not empty"), e.getMessage());
         }
         assertEquals("old", Files.readString(target.resolve("old")));
@@ -256,10 +263,12 @@ class FileTreeStoreTest {
                 ObjectReader.verifying(store, kernels, DigestAlgorithm.BLAKE3),
                 DirectoryReader.verifying(store, kernels, DigestAlgorithm.BLAKE3),
                 DirectoryLimits.DEFAULT,
-                _ -> obstacle.toFile().mkdir(), _ -> {}); // a mode would not stop root
+                _ -> obstacle.toFile().mkdir(),
+                _ -> {}); // a mode would not stop root
         final OmittedEntries omitted = new OmittedEntries();
         obstructed.continueAfterFailures(omitted);
-        assertEquals(new FileTreeRestorer.Restored(2, 2), obstructed.restoreDirectory(root, OptionalInt.empty(), target));
+        assertEquals(
+                new FileTreeRestorer.Restored(2, 2), obstructed.restoreDirectory(root, OptionalInt.empty(), target));
         assertEquals(
                 List.of("b"),
                 omitted.failed().stream().map(OmittedEntries.Entry::path).toList());
@@ -286,7 +295,8 @@ class FileTreeStoreTest {
                     if (bytes > 50_000) {
                         throw new IllegalStateException("killed");
                     }
-                }, _ -> {});
+                },
+                _ -> {});
         assertThrows(IllegalStateException.class, () -> failing.restoreDirectory(root, OptionalInt.empty(), target));
         Files.writeString(target.resolve(".venation-0123456789abcdef-record"), "");
         Files.writeString(target.resolve(".venation-0123456789abcdef-7.part"), "half of it");
@@ -318,8 +328,8 @@ class FileTreeStoreTest {
         writer.add(new DirectoryEntry.File(ByteName.of("f"), 0644, Instant.EPOCH, 8, missing));
         final Digest root = writer.finish();
         final Path target = work.resolve("target");
-        final ObjectDamageException e =
-                assertThrows(ObjectDamageException.class, () -> restorer.restoreDirectory(root, OptionalInt.empty(), target));
+        final ObjectDamageException e = assertThrows(
+                ObjectDamageException.class, () -> restorer.restoreDirectory(root, OptionalInt.empty(), target));
         assertEquals(ObjectFault.MISSING_FRAME, e.fault());
         assertEquals(missing, e.digest());
         try (var names = Files.list(target)) {

@@ -143,7 +143,8 @@ final class FailbackTest extends LinkSites {
     void shouldNotRewindWithoutACommonFrame() throws Exception {
         diverge(3, texts("lost", 40), texts("later", 40));
         try (JournalControl control = JournalControl.open(folder.resolve("b"))) {
-            new Retention(1, Long.MAX_VALUE).apply(folder.resolve("b"), control, System.currentTimeMillis(), 0, _ -> {});
+            new Retention(1, Long.MAX_VALUE)
+                    .apply(folder.resolve("b"), control, System.currentTimeMillis(), 0, _ -> {});
         }
         try (LinkAgent source = source("b")) {
             assertRefused("they differ before frame 32", source, rewinding("a"));
@@ -157,7 +158,8 @@ final class FailbackTest extends LinkSites {
         replicate("b", copy("", "c"));
         write("b", texts("later", 40));
         try (JournalControl control = JournalControl.open(folder.resolve("b"))) {
-            new Retention(1, Long.MAX_VALUE).apply(folder.resolve("b"), control, System.currentTimeMillis(), 0, _ -> {});
+            new Retention(1, Long.MAX_VALUE)
+                    .apply(folder.resolve("b"), control, System.currentTimeMillis(), 0, _ -> {});
         }
         try (LinkAgent source = source("b")) {
             assertRefused("add --restart", source, copy("", "c"));

@@ -393,8 +393,8 @@ final class ThreeSitesTest extends LinkSites {
     void shouldRefuseASwitchoverFromAnOriginalWithoutAPeer() throws Exception {
         copyToB();
         start("b", "a");
-        final String refusal =
-                assertThrows(IllegalStateException.class, () -> promote("b", false)).getMessage();
+        final String refusal = assertThrows(IllegalStateException.class, () -> promote("b", false))
+                .getMessage();
 
         assertTrue(refusal.contains("the original at a has no peer"), refusal);
         write("a/s", texts("y", 2));

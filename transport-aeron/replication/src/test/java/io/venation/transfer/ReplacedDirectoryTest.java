@@ -182,7 +182,8 @@ final class ReplacedDirectoryTest {
                         if (bytes == LENGTH && isReplaced.compareAndSet(false, true)) {
                             replace(directory);
                         }
-                    }, _ -> {});
+                    },
+                    _ -> {});
             assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(root, OptionalInt.empty(), target));
             assertTrue(isReplaced.get());
 

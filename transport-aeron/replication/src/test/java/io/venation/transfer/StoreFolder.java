@@ -39,7 +39,8 @@ final class StoreFolder {
                 ObjectReader.verifying(frames, Kernels.select(), hash),
                 DirectoryReader.verifying(frames, Kernels.select(), hash),
                 DirectoryLimits.DEFAULT,
-                bytes -> {}, _ -> {});
+                bytes -> {},
+                _ -> {});
         if (isDirectory) {
             restorer.restoreDirectory(root, OptionalInt.empty(), target);
         } else {

@@ -38,8 +38,7 @@ final class PlaneAllocationTest {
 
         @Override
         public void onFrame(final FrameView frame, final ReceiptFlyweight receipt, final long position) {
-            sum += frame.buffer().getLong(0)
-                    + frame.byteBuffer().remaining();
+            sum += frame.buffer().getLong(0) + frame.byteBuffer().remaining();
             count++;
         }
 

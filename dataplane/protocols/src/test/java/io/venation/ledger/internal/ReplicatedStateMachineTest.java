@@ -211,8 +211,7 @@ final class ReplicatedStateMachineTest {
         }
         assertEquals(height, member.machine.height());
         assertEquals(
-                Code.APPLIED,
-                member.apply(TIME_MS, entry, 3, length).getFirst().code());
+                Code.APPLIED, member.apply(TIME_MS, entry, 3, length).getFirst().code());
         assertTrue(length < ReceiptLayout.LENGTH + 100);
     }
 

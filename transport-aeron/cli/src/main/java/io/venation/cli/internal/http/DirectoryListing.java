@@ -88,7 +88,8 @@ record DirectoryListing(DirectoryReader entries, Digest root) {
                 case final DirectoryEntry.File file -> row(out, link, name, Amount.of(file.length()), entry);
                 case final DirectoryEntry.Directory inner ->
                     row(out, link + "/" + end, name + "/", Amount.count(inner.length(), "entry"), entry);
-                case final DirectoryEntry.Tree tree -> row(out, "", name, "map, " + Amount.count(tree.length(), "entry"), entry);
+                case final DirectoryEntry.Tree tree ->
+                    row(out, "", name, "map, " + Amount.count(tree.length(), "entry"), entry);
                 case final DirectoryEntry.Link target ->
                     row(out, link + end, name + " → " + text(target.text()), "", entry);
             }

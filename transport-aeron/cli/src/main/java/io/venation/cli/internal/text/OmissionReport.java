@@ -60,7 +60,8 @@ public final class OmissionReport {
     /** Warns if a stored object lacks entries of its source. */
     public static void warnIfIncomplete(final Console console, final String object, final long failedCount) {
         if (failedCount > 0) {
-            console.error(object + " is incomplete: " + Amount.count(failedCount, "entry") + " of its source could not be stored");
+            console.error(object + " is incomplete: " + Amount.count(failedCount, "entry")
+                    + " of its source could not be stored");
         }
     }
 }

@@ -62,8 +62,7 @@ final class SimCommandTest {
         assertEquals(
                 List.of("CRASHES"),
                 JSON.std
-                        .mapFrom(SimCommand.describe("nodes", run, true)
-                                .getFirst())
+                        .mapFrom(SimCommand.describe("nodes", run, true).getFirst())
                         .get("faults"));
     }
 

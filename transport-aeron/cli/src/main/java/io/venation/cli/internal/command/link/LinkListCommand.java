@@ -43,9 +43,7 @@ public final class LinkListCommand extends StorageCommand {
                 return error == null ? "no stream yet" : "error: " + error;
             }
             return status.role().label().replace('_', ' ') + " in epoch " + status.epoch()
-                    + (status.role() == StreamStatus.Role.COPY
-                            ? ""
-                            : ", " + Amount.count(status.copyCount(), "copy"))
+                    + (status.role() == StreamStatus.Role.COPY ? "" : ", " + Amount.count(status.copyCount(), "copy"))
                     + (status.warnings().isEmpty()
                             ? ""
                             : ", " + Amount.count(status.warnings().size(), "warning"))

@@ -77,7 +77,9 @@ public final class LinkVerifyCommand extends StorageCommand {
                         json()
                                 ? Json.of(new Report(result.frameCount(), repairedCount, result.damaged(), names))
                                 : Amount.frames(result.frameCount()) + " verified, "
-                                        + (repairedCount == 0 ? "" : Amount.count(repairedCount, "segment") + " repaired, ")
+                                        + (repairedCount == 0
+                                                ? ""
+                                                : Amount.count(repairedCount, "segment") + " repaired, ")
                                         + (damage.isEmpty() ? "no damage" : String.join(", ", damage)));
     }
 

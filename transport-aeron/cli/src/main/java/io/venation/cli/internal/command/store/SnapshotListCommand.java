@@ -4,7 +4,6 @@ import io.venation.cli.VenationMain;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.Json;
-import io.venation.cli.internal.text.OmissionReport;
 import io.venation.cli.internal.text.OmissionReport.Omissions;
 import io.venation.object.DirectoryReader;
 import io.venation.snapshot.Snapshot;
