@@ -1,5 +1,6 @@
 package io.venation.security;
 
+import io.venation.security.internal.PermittedStream;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
@@ -66,36 +67,43 @@ public record Permission(Kind kind, String object) {
         }
     }
 
-    private static final String ALL_STREAMS = "*";
-
-    /** Spaces and commas separate the entries of the file. */
-    private static final Pattern OBJECT = Pattern.compile("[^\\s,\\p{Cntrl}]+");
-
     /** A directory with spaces needs quotes, so it cannot contain one. */
     private static final Pattern DIRECTORY = Pattern.compile("/([^ ,\\p{Cntrl}]*|[^\",\\p{Cntrl}]*)");
 
     private static final Pattern SPACE = Pattern.compile("\\h");
+
+    /** Finds the signs that a directory is meant as a pattern, or has a separator or a quote by mistake. */
+    private static final Pattern MISTYPED_DIRECTORY = Pattern.compile(
+            "\\*|;\\h*($|/|[a-z-]+:|(store-read|store-write|member|operate)\\b)|/[\"'][^/]*[\"'](/|$)|^[^\"']*[\"']$");
 
     /** Allows a node to take part in the network. */
     public static final Permission MEMBER = new Permission(Kind.MEMBER, "");
 
     /** Checks the object. */
     public Permission {
-        final Pattern form = kind.hasDirectory() ? DIRECTORY : OBJECT;
-        if (!(kind.hasObject() ? form.matcher(object).matches() : object.isEmpty())
-                || (kind == Kind.PUBLISH && !isStreamId(object))) {
-            throw new IllegalArgumentException(kind.text(object) + ": "
-                    + switch (kind) {
-                        case SEND, DELETE, OWNERS, HARD_LINKS ->
-                            "must be " + kind.text
-                                    + ": and an absolute path without commas, and not with both spaces and quotes";
-                        case READ, PROMOTE ->
-                            "must be " + kind.text
-                                    + ": and the name of a stream without spaces and commas, or * for all";
-                        case PUBLISH -> "must be publish: and a stream id, for example publish:10";
-                        default -> "must be " + kind.text;
-                    });
+        final String defect = defect(kind, object);
+        if (defect != null) {
+            throw new IllegalArgumentException(kind.text(object) + ": " + defect);
         }
+    }
+
+    private static String defect(final Kind kind, final String object) {
+        return switch (kind) {
+            case SEND, DELETE, OWNERS, HARD_LINKS -> directoryDefect(kind, object);
+            case READ, PROMOTE -> PermittedStream.defect(object);
+            case PUBLISH -> isStreamId(object) ? null : "must be publish: and a stream id, for example publish:10";
+            case STORE_READ, STORE_WRITE, MEMBER, OPERATE -> object.isEmpty() ? null : "must be " + kind.text;
+        };
+    }
+
+    private static String directoryDefect(final Kind kind, final String directory) {
+        if (!DIRECTORY.matcher(directory).matches()) {
+            return "must be " + kind.text + ": and an absolute path without commas, and not with both spaces and quotes";
+        }
+        return MISTYPED_DIRECTORY.matcher(directory).find()
+                ? "a star, semicolon or quote would be part of the directory's name. Name one directory, which covers all"
+                        + " below it, and separate permissions with commas"
+                : null;
     }
 
     private static boolean isStreamId(final String text) {
@@ -154,7 +162,7 @@ public record Permission(Kind kind, String object) {
                         ? Path.of(requestObject)
                                 .normalize()
                                 .startsWith(Path.of(object).normalize())
-                        : object.equals(requestObject) || (kind.hasStream() && object.equals(ALL_STREAMS)));
+                        : object.equals(requestObject) || (kind.hasStream() && object.equals(PermittedStream.ALL)));
     }
 
     @Override

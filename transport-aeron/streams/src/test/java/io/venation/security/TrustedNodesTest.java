@@ -116,7 +116,6 @@ class TrustedNodesTest {
         "promote:*, promote:orders, true",
         "read:*, promote:orders, false",
         "read:orders, read:*, false",
-        "read:ord*, read:orders, false",
         "store-read, store-write, false",
         "store-write, store-read, false"
     })
@@ -160,6 +159,28 @@ class TrustedNodesTest {
             })
     void shouldRefuseAnInvalidPermission(final String text) {
         assertThrows(IllegalArgumentException.class, () -> TrustedNode.parsePermissions(text));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            read:ord*                  | pattern
+            promote:order?             | pattern
+            read:"orders"              | quotes
+            read:orders;               | commas
+            read:orders;promote:orders | commas
+            read:/srv/link/orders      | path
+            read:orders/               | path
+            send:/srv/inbox/*          | star
+            send:/srv/inbox;store-read | semicolon
+            send:/srv/"inbox"          | quote
+            """)
+    void shouldRefuseAPermissionThatWouldMatchNothing(final String text, final String cause) {
+        final String message = assertThrows(IllegalArgumentException.class, () -> Permission.parse(text))
+                .getMessage();
+        assertTrue(message.startsWith(text + ": ") && message.contains(cause), message);
+        assertEquals(
+                List.of("line 1: " + message),
+                TrustedNodes.parse("a " + idA + " " + text + " host:1").faults());
     }
 
     /** A script can append a line twice. */
