@@ -559,7 +559,8 @@ public final class JournalControl implements JournalView, AutoCloseable {
      * Keeps each segment until it is durable at a number of other sites, whatever the {@link Retention} of any process is. A
      * new site begins at the first kept frame, so {@link #replicated} would otherwise include frames that exist nowhere.
      *
-     * @param count of sites, 0..{@value #PEER_LIMIT}. It applies until the next call. A copy ignores it.
+     * @param count of sites, 0..{@value #PEER_LIMIT}. It applies until the next call. A copy ignores it. While the stream {@linkplain
+     *     #notePeer has a peer}, at least the in-sync set is required.
      * @param followsSet whether the in-sync set replaces the number while the stream has an arbiter.
      */
     public void requireSites(final int count, final boolean followsSet) {
@@ -578,6 +579,27 @@ public final class JournalControl implements JournalView, AutoCloseable {
             throw new UncheckedIOException(e);
         }
         hints.requiredSitesHint(count);
+    }
+
+    /**
+     * Records that the stream has a peer, for the link's own classes. From then on, the watermark, the retention and the default
+     * acknowledgement wait for the in-sync set, until the operator has forgotten all peers. A full disk drops the change, so repeat the call.
+     *
+     * @param isExpected true if the site is set up with a peer. Otherwise the stream has one only if this file has its entry.
+     * @throws IOException if the disk fails.
+     */
+    public void notePeer(final boolean isExpected) throws IOException {
+        if (state().hasPeer || (!isExpected && peers().isEmpty())) {
+            return;
+        }
+        keeper.tryUpdate(
+                state -> {
+                    if (state.role().leads() && state.epoch().equals(state().epoch())) { // readers have these frames
+                        state.watermark = Math.max(state.watermark, Watermark.of(this));
+                    }
+                    state.hasPeer |= isExpected || !peers().isEmpty(); // the operator can just have forgotten it
+                },
+                StoreFiles.PLAIN);
     }
 
     /**

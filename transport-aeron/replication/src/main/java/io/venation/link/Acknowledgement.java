@@ -10,6 +10,12 @@ public sealed interface Acknowledgement {
      */
     Acknowledgement IN_SYNC = new Replicated(Integer.MAX_VALUE);
 
+    /**
+     * The same as {@link #IN_SYNC} while the stream has a peer or an arbiter, and otherwise as {@link Durable}. A stream has a peer from the
+     * time when its site starts with one or meets one, until {@code link forget} has removed the last one. An open writer follows such a change.
+     */
+    Acknowledgement DEFAULT = new Replicated(Integer.MAX_VALUE - 1);
+
     /** The end of the writer's process. */
     record Written() implements Acknowledgement {}
 
@@ -20,12 +26,12 @@ public sealed interface Acknowledgement {
      * The loss of this site.
      *
      * @param siteCount number of other sites at which the frame is durable, 1..{@link JournalControl#PEER_LIMIT}. With an arbiter, the
-     *                  frame is also durable in the in-sync set. {@link #IN_SYNC} has {@link Integer#MAX_VALUE}.
+     *                  frame is also durable in the in-sync set. {@link #IN_SYNC} and {@link #DEFAULT} have the two highest integers.
      */
     record Replicated(int siteCount) implements Acknowledgement {
         /** Checks the number. */
         public Replicated {
-            if (siteCount < 1 || (siteCount > JournalControl.PEER_LIMIT && siteCount != Integer.MAX_VALUE)) {
+            if (siteCount < 1 || (siteCount > JournalControl.PEER_LIMIT && siteCount < Integer.MAX_VALUE - 1)) {
                 throw new IllegalArgumentException(
                         "replicated=" + siteCount + ": must be 1.." + JournalControl.PEER_LIMIT);
             }

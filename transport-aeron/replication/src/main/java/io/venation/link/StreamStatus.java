@@ -55,7 +55,7 @@ public record StreamStatus(
         List<String> warnings) {
     /** The warning after {@code link promote --alone}. */
     public static final String ALONE_WARNING =
-            "this original is alone, so Kafka's acks=all means only durable here. That ends when another site has caught up";
+            "this original is alone, so in-sync, like Kafka's acks=all, means only durable here. That ends when another site has caught up";
 
     /** A journal takes its space in steps of up to this length. */
     private static final long FULL_BYTES = 256 * 1024;
@@ -173,7 +173,10 @@ public record StreamStatus(
             }
             if (state.isWritable() && state.countedSites() > 0 && sites.isEmpty()) {
                 warnings.add(
-                        "no other site copies this stream, so the writer waits. Start one with this stream, and give it the permission to read it");
+                        "no other site copies this stream, so writers, readers and the retention wait. Start one with this stream, and give it the permission to read it. "
+                                + (state.hasPeer
+                                        ? remedyWithoutPeer(directory)
+                                        : "Or write with the default acknowledgement"));
             }
             if (state.members != null) {
                 addArbiterWarnings(warnings, state);
@@ -201,6 +204,13 @@ public record StreamStatus(
                     sites,
                     List.copyOf(warnings));
         }
+    }
+
+    /** Returns the advice for an original whose peers are absent. */
+    public static String remedyWithoutPeer(final Path directory) {
+        return "To continue on one disk until a peer is back: venation link promote --force --alone " + directory
+                + ". If a peer is gone for good, remove its --peer, and run: venation link forget " + directory
+                + " SITE";
     }
 
     /** Asks no {@link java.nio.file.FileStore}, because each reads the table of mounts. */

@@ -80,6 +80,9 @@ public final class SiteState {
     /** Null without an arbiter. */
     public Members members;
 
+    /** Whether the stream has a peer, see {@link JournalControl#notePeer}. */
+    public boolean hasPeer;
+
     public Hold hold = new Hold(List.of(), List.of(), Long.MAX_VALUE);
 
     /** The {@link Watermark} of this epoch is not below this frame. */
@@ -142,9 +145,12 @@ public final class SiteState {
         return members != null && members.health().isDeleted();
     }
 
-    /** Returns for how many other sites the last writer waits, besides the in-sync set. */
+    /** Returns for how many other sites the watermark and the retention wait, besides the in-sync set. */
     public int countedSites() {
-        return followsSet && members != null ? 0 : requiredSites;
+        if (members != null) {
+            return followsSet ? 0 : requiredSites;
+        }
+        return Math.max(requiredSites, hasPeer ? 1 : 0);
     }
 
     /** Returns whether this site has left an epoch in a conflict. */
@@ -221,11 +227,14 @@ public final class SiteState {
         Fields.writeNames(out, hold.consumers());
         out.writeLong(hold.bytes());
         out.writeLong(watermark);
-        if (followsSet || members != null) {
+        if (followsSet || members != null || hasPeer) {
             out.writeBoolean(followsSet);
             if (Fields.writePresence(out, members)) {
                 members.write(out);
             }
+        }
+        if (hasPeer) {
+            out.writeBoolean(true);
         }
     }
 
@@ -261,6 +270,7 @@ public final class SiteState {
             state.followsSet = in.readBoolean();
             state.members = in.readBoolean() ? Members.read(in) : null;
         }
+        state.hasPeer = in.available() > 0 && in.readBoolean();
         return state;
     }
 }

@@ -4,8 +4,9 @@ import io.venation.journal.internal.control.ControlSignal;
 import java.util.UUID;
 
 /**
- * Computes the high watermark of a journal: the end of the frames that are durable here, and at as many other sites as the last writer
- * requires. With an arbiter, they are also durable at each member of the in-sync set. It starts at the first frame of each epoch. Any thread. Allocates nothing.
+ * Computes the high watermark of a journal: the end of the frames that are durable here and in the in-sync set, whatever their writer
+ * waits for. Without an arbiter, one other site stands for that set while the stream has a peer. A writer can require more sites. The
+ * watermark starts at the first frame of each epoch. Any thread. Allocates nothing.
  */
 public final class Watermark {
     /** Lets each durable frame count. A state has this value while its original is alone, and a source can announce it. */
@@ -41,7 +42,7 @@ public final class Watermark {
         return isAlone(state) && state.countedSites() > 0
                 ? Math.max(
                         state.epoch().sequence(),
-                        control.replicated(state.requiredSites, state.epoch().id()))
+                        control.replicated(state.countedSites(), state.epoch().id()))
                 : of(control);
     }
 

@@ -152,6 +152,7 @@ public final class Peers {
                 .filter(other -> other.identity.overlaps(added.identity))
                 .forEach(Follower::replace);
         followers.removeIf(Follower::isReplaced);
+        control.notePeer(false);
         followers.add(added);
         return added;
     }

@@ -24,14 +24,20 @@ public final class Retirement {
         }
     }
 
-    /** Removes the entry of a site, and its name from the hold of the retention. Returns false if the journal knows neither. */
+    /**
+     * Removes the entry of a site, and its name from the hold of the retention. Without another entry, the stream then has no peer. A
+     * peer that has never connected has no entry, so any name stands for it.
+     *
+     * @return false if the journal does not know the site.
+     */
     public static boolean forget(final Path directory, final String site) throws IOException {
         try (JournalControl control = JournalControl.open(directory)) {
             requireAbsent(directory, control, site);
             final List<PeerStatus> entries = control.peers().stream()
                     .filter(peer -> peer.name().equals(site))
                     .toList();
-            if (entries.isEmpty() && !control.state().hold.sites().contains(site)) {
+            final boolean isExpected = control.state().hasPeer && control.peers().isEmpty();
+            if (entries.isEmpty() && !isExpected && !control.state().hold.sites().contains(site)) {
                 return false;
             }
             final StreamEpoch epoch = control.state().epoch();
@@ -44,6 +50,7 @@ public final class Retirement {
             });
             entries.forEach(PeerStatus::remove);
             control.force();
+            control.update(state -> state.hasPeer &= !control.peers().isEmpty());
             return true;
         }
     }

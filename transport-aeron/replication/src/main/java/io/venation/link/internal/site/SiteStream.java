@@ -213,6 +213,7 @@ final class SiteStream implements AutoCloseable {
                 }
                 final SiteState state = new SiteState(header, false);
                 state.members = site.arbitration == null ? null : Members.NONE;
+                state.hasPeer = !site.links.isEmpty();
                 FrameJournal.create(directory, state, site.env.kernels(), site.env.epochClock())
                         .close();
                 log("created the stream, because no peer has it");
@@ -294,6 +295,9 @@ final class SiteStream implements AutoCloseable {
             final long nowNs = site.env.clock().nanoTime();
             identityNs = nowNs - IDENTITY_NS; // due in this turn, which has read the clock earlier
             seat = site.arbitration == null ? null : new Seat(this, site.arbitration.settings, nowNs);
+        }
+        if (served != null && !site.links.isEmpty()) {
+            served.control.notePeer(true);
         }
         if (served != null && mayHavePlan) {
             StreamSettings.adoptPlan(

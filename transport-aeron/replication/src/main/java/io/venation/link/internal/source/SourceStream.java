@@ -138,8 +138,9 @@ public final class SourceStream implements AutoCloseable {
                 generation();
                 refused.record(env, control);
                 recover(isThorough);
+                control.notePeer(false);
                 if (alone.check(control, nowNs)) {
-                    report("another site has caught up, so acks=all waits for it again");
+                    report("another site has caught up, so in-sync and acks=all wait for it again");
                 }
                 retention.apply(directory, control, env.epochClock().time(), TimeUnit.NANOSECONDS.toMillis(nowNs), log);
                 sites = peers.list();

@@ -99,7 +99,7 @@ public final class CommitTracker {
         countsFrames = search == null;
         hasLocalSite = options.owner() != Owner.PROGRAM;
         awaitsSites = acknowledgement instanceof Acknowledgement.Replicated || options.owner() == Owner.TOPIC;
-        mayBeAlone = acknowledgement.equals(Acknowledgement.IN_SYNC) || options.owner() == Owner.TOPIC;
+        mayBeAlone = Originals.followsSet(acknowledgement) || options.owner() == Owner.TOPIC;
         durable = new Level(end);
         acknowledged = new Level(countsFrames ? end : search.endBefore(Math.min(end.sequence(), safeOf(reached()))));
         onWritten(end.sequence(), 0, end.number(), end.position());
@@ -137,8 +137,7 @@ public final class CommitTracker {
         }
         final boolean counts = state.watermark == Watermark.ALL
                 ? Watermark.isAlone(state)
-                : acknowledgement.equals(Acknowledgement.IN_SYNC)
-                        && (state.members == null || state.members.isComplete());
+                : Originals.followsSet(acknowledgement) && (state.members == null || state.members.isComplete());
         return counts ? state.watermark : 0;
     }
 
@@ -369,8 +368,9 @@ public final class CommitTracker {
 
     private boolean needsOtherSites(final SiteState state) {
         return Originals.siteCount(acknowledgement, state) > 0
-                || !state.members.isComplete()
-                || !state.members.awaited().isEmpty();
+                || (state.members != null
+                        && (!state.members.isComplete()
+                                || !state.members.awaited().isEmpty()));
     }
 
     /** Returns whether the outcomes are final. */

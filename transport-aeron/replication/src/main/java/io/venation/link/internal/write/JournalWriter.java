@@ -3,6 +3,7 @@ package io.venation.link.internal.write;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalCommit;
+import io.venation.journal.JournalControl;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamContent;
 import io.venation.link.Acknowledgement;
@@ -73,18 +74,29 @@ public abstract sealed class JournalWriter implements AutoCloseable permits Byte
         }
     }
 
-    /** Records the acknowledgement for the retention and the watermark. The readers of a site rely on that, so its writer needs it. */
+    /**
+     * Records the acknowledgement for the retention and the watermark. The readers of a site rely on that, so its writer needs it. A writer
+     * that waits for no other site leaves the number of sites that an earlier one has required of the peers.
+     */
     final void requireSites() throws IOException {
+        final JournalControl control = journal.control();
         final Acknowledgement acknowledgement = options.acknowledgement();
-        final int count = Originals.siteCount(acknowledgement);
-        final boolean followsSet = acknowledgement.equals(Acknowledgement.IN_SYNC);
+        final boolean hadPeer = !control.peers().isEmpty();
+        control.notePeer(false);
+        final SiteState former = control.state();
+        final boolean leaves =
+                former.hasPeer && !former.followsSet && !(acknowledgement instanceof Acknowledgement.Replicated);
+        final int count = leaves ? former.requiredSites : Originals.siteCount(acknowledgement);
+        final boolean followsSet = Originals.followsSet(acknowledgement);
         try {
-            journal.control().requireSites(count, followsSet);
+            control.requireSites(count, followsSet);
         } catch (final UncheckedIOException e) {
             throw e.getCause();
         }
-        final SiteState state = journal.control().state();
-        if (options.owner() != Owner.PROGRAM && (state.requiredSites != count || state.followsSet != followsSet)) {
+        final SiteState state = control.state();
+        if ((hadPeer && !state.hasPeer && acknowledgement.equals(Acknowledgement.DEFAULT))
+                || (options.owner() != Owner.PROGRAM
+                        && (state.requiredSites != count || state.followsSet != followsSet))) {
             throw new StoreException(
                     directory, "cannot record its acknowledgement, because the disk is full. Free space");
         }

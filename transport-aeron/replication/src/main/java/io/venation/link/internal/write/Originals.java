@@ -25,17 +25,29 @@ import org.agrona.concurrent.EpochClock;
 public final class Originals {
     private Originals() {}
 
-    /** Returns for how many other sites an acknowledgement waits in a state, besides the in-sync set. */
-    public static int siteCount(final Acknowledgement acknowledgement, final SiteState state) {
-        return state.members != null && acknowledgement.equals(Acknowledgement.IN_SYNC)
-                ? 0
-                : siteCount(acknowledgement);
+    /** Returns whether an acknowledgement needs only the in-sync set, and no fixed number of sites. */
+    public static boolean followsSet(final Acknowledgement acknowledgement) {
+        return acknowledgement.equals(Acknowledgement.IN_SYNC) || acknowledgement.equals(Acknowledgement.DEFAULT);
     }
 
-    /** Returns for how many other sites an acknowledgement waits without an arbiter. */
+    /** Returns whether an acknowledgement can depend on another site in a state. */
+    public static boolean needsSites(final Acknowledgement acknowledgement, final SiteState state) {
+        return acknowledgement instanceof Acknowledgement.Replicated
+                && (state.members != null || siteCount(acknowledgement, state) > 0);
+    }
+
+    /** Returns for how many other sites an acknowledgement waits in a state, besides the in-sync set. */
+    public static int siteCount(final Acknowledgement acknowledgement, final SiteState state) {
+        if (state.members != null && followsSet(acknowledgement)) {
+            return 0;
+        }
+        return state.hasPeer && followsSet(acknowledgement) ? 1 : siteCount(acknowledgement);
+    }
+
+    /** Returns for how many other sites an acknowledgement waits without an arbiter, even if the stream has no peer. */
     public static int siteCount(final Acknowledgement acknowledgement) {
-        if (acknowledgement.equals(Acknowledgement.IN_SYNC)) {
-            return 1;
+        if (followsSet(acknowledgement)) {
+            return acknowledgement.equals(Acknowledgement.IN_SYNC) ? 1 : 0;
         }
         return acknowledgement instanceof Acknowledgement.Replicated replicated ? replicated.siteCount() : 0;
     }

@@ -86,7 +86,7 @@ public final class SharedCommit {
     }
 
     private boolean waits(final SiteState state) {
-        return state.role().leads() && acknowledgement instanceof Acknowledgement.Replicated;
+        return state.role().leads() && Originals.needsSites(acknowledgement, state);
     }
 
     private static CommitNote noteOf(final SharedPosition wanted, final SharedPosition former, final boolean waits) {

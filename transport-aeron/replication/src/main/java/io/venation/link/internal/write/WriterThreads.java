@@ -41,8 +41,8 @@ final class WriterThreads implements AutoCloseable {
         final Acknowledgement acknowledgement = writer.options.acknowledgement();
         local = LocalJournal.addWriter(writer.directory, this);
         writer.agent.onDurable(() -> {
-            if (!(acknowledgement instanceof Acknowledgement.Replicated)) { // the threads that wait come first
-                writer.tracker.onCommit(false);
+            if (!Originals.needsSites(acknowledgement, writer.journal.control().state())) {
+                writer.tracker.onCommit(false); // the threads that wait come first
                 writer.listener.onCommit();
             }
             local.signal();

@@ -17,6 +17,7 @@ import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.Acknowledgement;
+import io.venation.link.internal.site.Retirement;
 import io.venation.link.internal.write.CommitTracker.Goal;
 import io.venation.link.internal.write.CommitTracker.Outcome;
 import io.venation.link.internal.write.WriterOptions.Owner;
@@ -68,12 +69,20 @@ final class CommitTrackerTest {
     }
 
     private void open(final Owner owner) throws IOException {
+        open(options(owner));
+        site = control.peer("b");
+    }
+
+    private void open(final Acknowledgement acknowledgement) throws IOException {
+        open(new WriterOptions(Owner.PROGRAM, acknowledgement, Retention.ALL, Threading.NONE));
+    }
+
+    private void open(final WriterOptions options) throws IOException {
         close();
         final var queue = new MessageSender.Options(8, 1 << 17, false, () -> 0, () -> 1);
-        writer = new MessageWriter(directory, options(owner), null, queue);
+        writer = new MessageWriter(directory, options, null, queue);
         control = writer.journal.control();
         tracker = writer.tracker;
-        site = control.peer("b");
     }
 
     @AfterEach
@@ -131,6 +140,65 @@ final class CommitTrackerTest {
         assertEquals(List.of(2L, 101L), List.of(tracker.acknowledgedCount(), tracker.acknowledgedPosition()));
         confirm(2);
         assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED);
+    }
+
+    @Test
+    void shouldWaitByDefaultOnlyWhileTheStreamHasAPeer() throws IOException {
+        site.remove();
+        open(Acknowledgement.DEFAULT);
+        write(1);
+        writer.commit();
+        assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED);
+
+        control.notePeer(true);
+        write(1);
+        writer.commit();
+        assertOutcomes(ACKNOWLEDGED, PENDING);
+        assertEquals(1, Watermark.of(control));
+
+        assertTrue(Retirement.forget(directory, "never-connected"));
+        assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED);
+        assertEquals(2, Watermark.of(control));
+    }
+
+    @Test
+    void shouldWaitByDefaultUntilTheLastPeerIsForgotten() throws IOException {
+        control.peer("c");
+        open(Acknowledgement.DEFAULT);
+        write(1);
+        writer.commit();
+        assertFalse(Retirement.forget(directory, "d"));
+        assertTrue(Retirement.forget(directory, "b"));
+        assertOutcomes(ACKNOWLEDGED, PENDING);
+        assertTrue(Retirement.forget(directory, "c"));
+        assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED);
+    }
+
+    @Test
+    void shouldNotLetAWeakerWriterRaiseTheWatermark() throws IOException {
+        open(Acknowledgement.IN_SYNC);
+        open(new Acknowledgement.Durable());
+        write(2);
+        writer.commit();
+        assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED);
+        close();
+        try (JournalControl left = JournalControl.open(directory)) {
+            assertEquals(0, Watermark.of(left));
+            left.peer("b").confirm(1, left.state().epoch().id(), 1);
+            assertEquals(1, Watermark.of(left));
+        }
+    }
+
+    @Test
+    void shouldKeepTheNumberOfSitesAfterAWeakerWriter() throws IOException {
+        open(new Acknowledgement.Replicated(2));
+        open(new Acknowledgement.Written());
+        write(1);
+        writer.commit();
+        control.peer("b").confirm(1, control.state().epoch().id(), 1);
+        assertEquals(0, Watermark.of(control));
+        control.peer("c").confirm(1, control.state().epoch().id(), 1);
+        assertEquals(1, Watermark.of(control));
     }
 
     @Test

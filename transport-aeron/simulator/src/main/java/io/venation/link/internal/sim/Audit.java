@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 
 /** Compares what writers, readers and sinks report with the true messages and the true content of the disks. */
@@ -24,6 +25,9 @@ final class Audit {
 
     /** The ids that a copy of a directory has taken from the cache, after their force had failed. Their site can lose them. */
     private final BitSet onlyCopied = new BitSet();
+
+    /** The reigns in which the operator has forgotten a site at the original. */
+    private final Set<Reign> forgetting = new HashSet<>();
 
     /** Whether the operator has given up frames that no site has. */
     boolean hasGap;
@@ -78,10 +82,57 @@ final class Audit {
         }
     }
 
-    /** Checks that a retention that waits deletes only what the consumer has received, and what an original's peers have reported. */
+    /** Returns whether an original's new messages must reach a copy, whatever their writer waits for. A full disk can refuse that record. */
+    boolean needsCopy(final Host host, final Reign reign) {
+        final SiteState state = StoredState.readDurable(host.disk);
+        final boolean isFollowed = !reign.reported.isEmpty()
+                && !forgetting.contains(reign)
+                && !world.has(LinkFault.FULL_DISK)
+                && !host.holdings.isDamaged;
+        return world.arbiter == null && (isFollowed || (state != null && state.hasPeer));
+    }
+
+    /** Notes that the operator can have removed the last peer of a site. */
+    void onForget(final Host host) {
+        forgetting.add(host.holdings.reign);
+        IntStream.range(0, world.messages.count())
+                .mapToObj(world.messages::get)
+                .filter(message -> message.reign.host.equals(host))
+                .forEach(message -> message.needsCopy = false);
+    }
+
+    private boolean lacksCopy(final Host host, final Message message) {
+        return message.needsCopy
+                && message.reign.equals(host.holdings.reign)
+                && !hasGap
+                && !world.roles.isRolledBack()
+                && copyCount(message) == 0;
+    }
+
+    private long copyCount(final Message message) {
+        return world.machines.stream()
+                .filter(site -> !site.equals(message.reign.host) && wasDurable(site.holdings, message))
+                .count();
+    }
+
+    /** Checks each deletion of a segment by the retention. */
     void onDeletion(final Host host, final String file) {
+        host.holdings.scan();
+        final SiteState state = Holdings.isSegment(file) ? StoredState.read(host.disk) : null;
+        if (state != null && state.isWritable() && Holdings.firstSequence(file) < state.first) {
+            final BitSet ids = new BitSet();
+            world.messages.find(host.disk.read(file), ids);
+            ids.stream()
+                    .mapToObj(world.messages::get)
+                    .filter(message -> lacksCopy(host, message))
+                    .forEach(message -> world.fail(host + " deletes " + message + " before a copy has it"));
+        }
+        checkHold(host, file);
+    }
+
+    /** Checks that a retention that waits deletes only what the consumer has received, and what an original's peers have reported. */
+    private void checkHold(final Host host, final String file) {
         final Holdings site = host.holdings;
-        site.scan();
         if (!Holdings.isSegment(file)
                 || site.state == null
                 || site.state.hold.isEmpty()
@@ -177,15 +228,21 @@ final class Audit {
         }
     }
 
-    /** Checks that a message below the high watermark of a site was durable at as many sites as its writers require. */
+    /** Checks that a message below the high watermark of a site was durable at as many sites as its stream and its writers require. */
     void onBelowWatermark(final Host host, final Message message) {
+        if (lacksCopy(host, message)) {
+            world.fail(message + " is below the watermark of " + host + ", but no copy has had it");
+        }
+        checkSiteCount(host, message);
+    }
+
+    /** Checks only the number that the writers require. */
+    void checkSiteCount(final Host host, final Message message) {
         final Reign reign = message.reign;
         if (!reign.equals(host.holdings.reign) || hasGap || world.roles.isRolledBack()) {
             return;
         }
-        final long found = world.machines.stream()
-                .filter(site -> !site.equals(reign.host) && wasDurable(site.holdings, message))
-                .count();
+        final long found = copyCount(message);
         if (found < reign.leastSiteCount) {
             world.fail(message + " is below the watermark of " + host + ", but was durable at " + found + " copies");
         }

@@ -74,6 +74,7 @@ final class Links {
                 && host.holdings.reign != null
                 && other.running(ServiceProgram.class).isEmpty()) {
             world.siteAudit.onForget(host);
+            world.audit.onForget(host);
             Command.run(world, host, "forget " + other, process -> Retirement.forget(process.directory, other.name));
         }
     }

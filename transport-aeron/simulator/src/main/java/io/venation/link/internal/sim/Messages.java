@@ -39,6 +39,9 @@ final class Messages {
         /** The batch whose first message this is, or null. */
         ProducerBatch begins;
 
+        /** Whether its site had a peer and no arbiter when it was offered, and the operator has forgotten no site there since. */
+        boolean needsCopy;
+
         /** The message lies before this frame. */
         long frameEnd = Long.MAX_VALUE;
 

@@ -1,5 +1,6 @@
 package io.venation.link.internal.sim;
 
+import io.venation.journal.internal.Watermark;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
 import io.venation.link.internal.batch.BatchWriter;
@@ -37,6 +38,7 @@ final class WriterProgram extends Program implements WriterListener {
     private record Request(long first, long end, long ticket, Goal goal) {}
 
     private final int siteCount;
+    private final boolean isDefault;
     private final boolean followsSet;
     private final Queue<Message> unwritten = new ArrayDeque<>();
     private final List<Request> requests = new ArrayList<>();
@@ -52,18 +54,26 @@ final class WriterProgram extends Program implements WriterListener {
     private boolean hasStopped;
     private long next;
     private long acknowledged;
+    private long watermark;
     private Message last;
     private String note;
 
-    /** Creates a writer that waits for a number of other sites, and offers a number of messages. */
+    /**
+     * Creates a writer that waits for a number of other sites, and offers a number of messages. Without sites, every second one has the
+     * default acknowledgement.
+     */
     WriterProgram(final LinkWorld world, final Host host, final int siteCount, final int messageCount) {
+        final boolean isDefault = siteCount == 0 && messageCount % 2 == 0;
         super(
                 world,
                 host,
                 siteCount == IN_SYNC
                         ? "in-sync writer"
-                        : siteCount == 0 ? "writer" : "writer with replicated=" + siteCount);
-        followsSet = siteCount == IN_SYNC;
+                        : isDefault
+                                ? "default writer"
+                                : siteCount == 0 ? "writer" : "writer with replicated=" + siteCount);
+        this.isDefault = isDefault;
+        followsSet = siteCount == IN_SYNC || isDefault;
         this.siteCount = Math.max(0, siteCount);
         remaining = messageCount;
     }
@@ -75,7 +85,7 @@ final class WriterProgram extends Program implements WriterListener {
             host.holdings.reign.leastSiteCount = Math.min(host.holdings.reign.leastSiteCount, siteCount);
         }
         final Acknowledgement acknowledgement = followsSet
-                ? Acknowledgement.IN_SYNC
+                ? (isDefault ? Acknowledgement.DEFAULT : Acknowledgement.IN_SYNC)
                 : siteCount == 0 ? new Acknowledgement.Durable() : new Acknowledgement.Replicated(siteCount);
         final Owner owner = world.producers.isEmpty() ? Owner.PROGRAM : Owner.TOPIC;
         writer = own(new MessageWriter(
@@ -132,6 +142,7 @@ final class WriterProgram extends Program implements WriterListener {
         noteWritten();
         if (!mount.isKilled()) {
             checkAcknowledgements();
+            checkWatermark();
             checkRequests();
             checkSwitchover();
         }
@@ -181,7 +192,7 @@ final class WriterProgram extends Program implements WriterListener {
         }
         if (answer == next) {
             drafts.getFirst().begins = batch;
-            drafts.forEach(world.messages::add);
+            drafts.forEach(this::add);
             unwritten.addAll(drafts);
             last = drafts.getLast();
             next += drafts.size();
@@ -207,13 +218,31 @@ final class WriterProgram extends Program implements WriterListener {
                 Messages.SHORTEST + world.random.nextInt(world.chance(2) ? LONGEST - Messages.SHORTEST : 200);
         final Message message = world.messages.draft(next, length, reign, last);
         if (writer.sender.offer(new UnsafeBuffer(message.content()), 0, length, message.id) > 0) {
-            world.messages.add(message);
+            add(message);
             message.note = note;
             note = null;
             unwritten.add(message);
             last = message;
             next++;
             remaining--;
+        }
+    }
+
+    private void add(final Message message) {
+        message.needsCopy = reign != null && world.audit.needsCopy(host, reign);
+        world.messages.add(message);
+    }
+
+    /** Checks the last message below the watermark, whenever that has risen. */
+    private void checkWatermark() {
+        final long former = watermark;
+        watermark = writer.isStopped() ? former : Watermark.of(writer.journal.control());
+        Message message = watermark > former ? last : null;
+        while (message != null && message.frameEnd > watermark) {
+            message = message.previous;
+        }
+        if (message != null) {
+            world.audit.onBelowWatermark(host, message);
         }
     }
 
@@ -227,7 +256,9 @@ final class WriterProgram extends Program implements WriterListener {
                     message != null && message.number >= acknowledged;
                     message = message.previous) {
                 if (message.number < count && isChecked(message, message.number == count - 1)) {
-                    world.audit.onAcknowledged(host, reign, message, siteCount);
+                    final boolean waitsForCopy =
+                            isDefault && message.needsCopy && message.number >= writer.recovered.number();
+                    world.audit.onAcknowledged(host, reign, message, waitsForCopy ? 1 : siteCount);
                     auditSet(message, followsSet || siteCount > 0);
                 }
             }
@@ -268,7 +299,7 @@ final class WriterProgram extends Program implements WriterListener {
             if (message.number < request.end && isChecked(message, false)) {
                 world.audit.onAcknowledged(host, reign, message, needsWatermark && hasOwnSites ? siteCount : 0);
                 if (needsWatermark) {
-                    world.audit.onBelowWatermark(host, message);
+                    world.audit.checkSiteCount(host, message);
                     auditSet(message, hasOwnSites);
                 }
             }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "forget",
         description =
-                "Forget a site that will not return. It leaves the status and the metrics, and the retention no longer waits for it. Run the command at each remaining site.",
+                "Forget a site that will not return. It leaves the status and the metrics, and the retention no longer waits for it. After the last peer, writers and readers wait only for this disk by default. Run the command at each remaining site.",
         footer = {"", "Example:", "  venation link forget /srv/streams site-c"})
 public final class LinkForgetCommand extends StorageCommand {
     @Parameters(index = "0", paramLabel = "DIR", description = "Directory of a journal, or the parent of several.")

@@ -55,7 +55,7 @@ public final class LinkPromoteCommand extends StorageCommand {
     @Option(
             names = "--alone",
             description =
-                    "With --force: let Kafka's acks=all mean durable at this site, until another site has caught up. An original"
+                    "With --force: let in-sync and Kafka's acks=all mean durable at this site, until another site has caught up. An original"
                             + " that has lost its peer can do that too.")
     private boolean isAlone;
 

@@ -94,12 +94,12 @@ public final class LinkWriteCommand extends StorageCommand {
     @Option(
             names = "--acknowledge",
             paramLabel = "written|durable|in-sync|replicated=K",
-            defaultValue = "durable",
             converter = AcknowledgementName.class,
             description =
                     "End when all data survives the end of this process, a loss of power, or the loss of this site"
-                            + " because the in-sync set or K other sites have it (default ${DEFAULT-VALUE}).")
-    private Acknowledgement acknowledgement;
+                            + " because the in-sync set or K other sites have it (default: in-sync if the stream has a peer,"
+                            + " otherwise durable).")
+    private Acknowledgement acknowledgement = Acknowledgement.DEFAULT;
 
     @Option(
             names = "--timeout",

@@ -73,8 +73,10 @@ final class StallReporter implements AutoCloseable {
     void check(final JournalControl control) throws IOException {
         final SiteState state = control.state();
         final int siteCount = Originals.siteCount(acknowledgement, state);
-        final long position =
-                Watermark.confirmed(control, state, siteCount, state.epoch().id());
+        final boolean followsSet = Originals.followsSet(acknowledgement);
+        final long position = Math.max(
+                Watermark.confirmed(control, state, siteCount, state.epoch().id()),
+                followsSet ? Watermark.of(control) : 0);
         if (position != checkedPosition
                 || position >= control.durable()
                 || !control.state().isWritable()) {
@@ -106,6 +108,9 @@ final class StallReporter implements AutoCloseable {
             if (site.entry().confirmed() <= position) {
                 report("waiting for " + site.connection().name() + reason(site));
             }
+        }
+        if (followsSet && sites.stream().noneMatch(site -> site.connection().state() == SiteStatus.State.STREAMING)) {
+            report(StreamStatus.remedyWithoutPeer(directory));
         }
     }
 
