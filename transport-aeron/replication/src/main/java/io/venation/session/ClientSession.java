@@ -6,6 +6,7 @@ import io.aeron.exceptions.AeronException;
 import io.venation.aeron.internal.encryption.ChannelKeys;
 import io.venation.aeron.internal.idle.LineLoad;
 import io.venation.aeron.internal.path.NetworkPaths;
+import io.venation.aeron.internal.socket.LocalUsers;
 import io.venation.internal.codec.session.CloseEncoder;
 import io.venation.internal.codec.session.FailureCode;
 import io.venation.internal.codec.session.MessageHeaderDecoder;
@@ -36,6 +37,11 @@ public final class ClientSession extends Session {
     private Subscription replies;
     /** Null if this end sends the frames. */
     private Subscription frames;
+
+    /** Both are null unless the server is on loopback and has no keys. */
+    private LocalUsers users;
+
+    private InetSocketAddress localServer;
 
     private boolean hasSentCopy;
     private boolean isRequested;
@@ -81,6 +87,11 @@ public final class ClientSession extends Session {
         try {
             final NetworkPaths paths = NetworkPaths.of(context.aeron());
             final InetSocketAddress server = paths == null ? null : PathChannels.server(endpoint);
+            if (connection == null && server != null && server.getAddress().isLoopbackAddress()) {
+                users = paths.localUsers();
+                localServer = server;
+                users.refusalOfServer(server); // lets a client of root send its first datagram
+            }
             final boolean hasPath = connection == null ? PathChannels.needsOpenPath(server) : connection.path() != null;
             final String channel = hasPath
                     ? PathChannels.shared(
@@ -186,6 +197,10 @@ public final class ClientSession extends Session {
     }
 
     private int request() {
+        final String refusal = users == null ? null : users.refusalOfServer(localServer);
+        if (refusal != null) { // temporary, because the right server can still get the port
+            throw new SessionException(FailureCode.INTERRUPTED, refusal);
+        }
         final boolean hasPorts = endpoint.isReplyReady(replies) && (frames == null || endpoint.isReplyReady(frames));
         if (hasPorts && connection != null && !hasSentCopy) {
             hasSentCopy = true;
@@ -200,6 +215,7 @@ public final class ClientSession extends Session {
                         "no " + protocol.server() + " at " + endpoint.name() + ": start `" + protocol.command()
                                 + "` there first. If it runs, "
                                 + (connection == null ? "it may require keys (--keys), or " : "")
+                                + (users == null ? "" : users.doubtAbout(localServer))
                                 + (path != null && !path.isSupported() ? "a firewall blocks its UDP port, or " : "")
                                 + "its log gives the reason"));
             }

@@ -28,6 +28,9 @@ final class ServerGreeter implements PeerConnection.Server {
         this.context = context;
         this.command = command;
         paths = NetworkPaths.of(context.aeron());
+        if (paths != null) {
+            paths.localUsers().onListener();
+        }
     }
 
     /** Lets paths use the socket of a subscription, those without keys too if it is open. */

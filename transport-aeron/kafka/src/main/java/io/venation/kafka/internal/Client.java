@@ -44,6 +44,13 @@ final class Client {
         this.users = users;
     }
 
+    /** Returns a client that needs no login, and may do nothing. */
+    static Client withoutPermissions() {
+        final Client client = new Client(_ -> null);
+        client.login = new KafkaOptions.User("", "", Set.of());
+        return client;
+    }
+
     /** Checks a message of SASL/PLAIN (RFC 4616). */
     boolean logIn(final byte[] token) {
         final String[] parts = new String(token, StandardCharsets.UTF_8).split("\0", -1);

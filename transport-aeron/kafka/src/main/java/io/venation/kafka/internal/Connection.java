@@ -58,6 +58,9 @@ final class Connection {
     private final MemoryBudget requestMemory;
     private final MemoryBudget replyMemory;
     private final Events events;
+    /** Another user of this machine needs a login that does not exist. Its requests for metadata fail with an error of authorization. */
+    private final boolean isRefused;
+
     private final Client client;
     private final Login login;
     private final BlockingQueue<Pending> replies = new LinkedBlockingQueue<>();
@@ -77,6 +80,7 @@ final class Connection {
 
     Connection(
             final Socket socket,
+            final boolean isRefused,
             final KafkaOptions options,
             final Requests requests,
             final MemoryBudget requestMemory,
@@ -88,7 +92,8 @@ final class Connection {
         this.replyMemory = replyMemory;
         this.events = events;
         tls = options.tls();
-        client = new Client(options.users());
+        this.isRefused = isRefused;
+        client = new Client(isRefused ? _ -> null : options.users());
         client.host = "/" + socket.getInetAddress().getHostAddress();
         login = new Login(client, this::report);
     }
@@ -129,7 +134,9 @@ final class Connection {
     }
 
     private void report(final String event) {
-        events.report("client at " + socket.getInetAddress().getHostAddress() + ": " + event);
+        if (!isRefused) { // the log has the refusal
+            events.report("client at " + socket.getInetAddress().getHostAddress() + ": " + event);
+        }
     }
 
     private void read() throws IOException, InterruptedException {
@@ -198,7 +205,9 @@ final class Connection {
         if (acquire(permits)) {
             isEstablished = !client.needsLogin();
             client.id = header.clientId();
-            final Reply reply = requests.accept(header, bytes, client, login, lease);
+            final Client asking =
+                    isRefused && header.apiKey() == ApiKeys.METADATA ? Client.withoutPermissions() : client;
+            final Reply reply = requests.accept(header, bytes, asking, login, lease);
             replies.add(new Pending(header.toResponseHeader(), Requests.replyVersion(header), reply, permits));
             if (reply.isLast()) {
                 acquire(OVERLAP_LIMIT + 1); // until the connection ends

@@ -1,7 +1,9 @@
 package io.venation.kafka.internal;
 
+import io.venation.aeron.internal.socket.LocalUsers;
 import io.venation.internal.Loops;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Comparator;
@@ -24,6 +26,9 @@ public final class KafkaEndpoint implements AutoCloseable {
     private final KafkaOptions options;
     private final int connectionLimit;
     private final Events events;
+    /** Decides about the clients if the site has no logins. */
+    final LocalUsers localUsers;
+
     private final Topics topics;
     private final Groups groups;
     private final Requests requests;
@@ -39,13 +44,26 @@ public final class KafkaEndpoint implements AutoCloseable {
 
     /** Starts to listen. */
     public KafkaEndpoint(final KafkaOptions options) throws IOException {
-        this(options, CONNECTION_LIMIT, Groups.DELAY_NS);
+        this(options, false);
+    }
+
+    /** Starts to listen. An open site without logins serves all users of this machine. */
+    public KafkaEndpoint(final KafkaOptions options, final boolean isOpen) throws IOException {
+        this(options, isOpen, CONNECTION_LIMIT, Groups.DELAY_NS);
     }
 
     KafkaEndpoint(final KafkaOptions options, final int connectionLimit, final long groupDelayNs) throws IOException {
+        this(options, false, connectionLimit, groupDelayNs);
+    }
+
+    private KafkaEndpoint(
+            final KafkaOptions options, final boolean isOpen, final int connectionLimit, final long groupDelayNs)
+            throws IOException {
         this.options = options;
         this.connectionLimit = connectionLimit;
         events = new Events(options.log());
+        localUsers = new LocalUsers(
+                isOpen, "Give other users a login with --kafka-users, or use --open in a closed network", events::report);
         groups = new Groups(SystemNanoClock.INSTANCE, groupDelayNs);
         topics = new Topics(options, events, () -> LockSupport.unpark(keeper));
         requests = new Requests(options, topics, groups, events);
@@ -93,8 +111,8 @@ public final class KafkaEndpoint implements AutoCloseable {
             try {
                 socket = server.accept();
                 if (makeRoom()) {
-                    final Connection connection =
-                            new Connection(socket, options, requests, requestMemory, replyMemory, events);
+                    final Connection connection = new Connection(
+                            socket, isRefused(socket), options, requests, requestMemory, replyMemory, events);
                     connections.add(connection);
                     connection.start(() -> connections.remove(connection));
                 } else {
@@ -109,6 +127,14 @@ public final class KafkaEndpoint implements AutoCloseable {
                 }
             }
         }
+    }
+
+    private boolean isRefused(final Socket socket) {
+        return options.users() == null
+                && localUsers.refusalOfClient(
+                                (InetSocketAddress) socket.getLocalSocketAddress(),
+                                (InetSocketAddress) socket.getRemoteSocketAddress())
+                        != null;
     }
 
     /** A new connection replaces the oldest one that has sent no request, or has not logged in. */

@@ -1,6 +1,9 @@
 package io.venation.cli.internal.http;
 
+import io.venation.aeron.internal.socket.LocalUsers;
 import io.venation.cli.internal.option.HostPort;
+import io.venation.cli.internal.option.NetworkOption;
+import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.text.CommandMetrics;
 import io.venation.cli.internal.text.LinkStatusText;
 import io.venation.link.LinkMetrics;
@@ -44,7 +47,7 @@ public final class PageOption {
     @Option(
             names = "--page",
             paramLabel = "PORT",
-            description = "Port of the status page, which all users of this machine can read. 0 for none (default: "
+            description = "Port of the status page, which only this user and root can read. 0 for none (default: "
                     + PageServer.DEFAULT_PORT + ", or any port if that is in use).")
     private void port(final int value) {
         if (value < 0 || value > PORT_LIMIT) {
@@ -53,13 +56,25 @@ public final class PageOption {
         port = value;
     }
 
+    @Option(
+            names = "--page-open",
+            description = "Let all users of this machine read the status page, and the stored files of a node.")
+    private boolean isOpen;
+
+    private LocalUsers users() {
+        return new LocalUsers(
+                isOpen || NetworkOption.isOpen(spec),
+                "To show the page to all users, start the server with --page-open. For Prometheus, use --metrics",
+                text -> Console.of(spec).error("page: " + text));
+    }
+
     /**
      * Opens the page of a command that has only metrics.
      *
      * @param directory that the command writes or serves.
      */
     public PageServer open(final Path directory, final Metrics.Source... sources) throws IOException {
-        return PageServer.open(port, metrics, PageServer.Content.of(spec.qualifiedName(), directory, sources));
+        return PageServer.open(port, metrics, users(), PageServer.Content.of(spec.qualifiedName(), directory, sources));
     }
 
     /** Opens the page of a site of a link. Each directory has the stream with the name at its index. */
@@ -76,6 +91,7 @@ public final class PageOption {
         return PageServer.open(
                 port,
                 metrics,
+                users(),
                 new PageServer.Content(
                         spec.qualifiedName(),
                         List.of(counters, new LinkMetrics(directory), new CommandMetrics(directory)),
@@ -91,6 +107,7 @@ public final class PageOption {
         return PageServer.open(
                 port,
                 metrics,
+                users(),
                 new PageServer.Content(
                         spec.qualifiedName(),
                         List.of(counters, status, new CommandMetrics(directory)),
@@ -102,6 +119,6 @@ public final class PageOption {
     /** Opens a page, see {@link PageServer.Content}. */
     public PageServer open(final List<Metrics.Source> sources, final Supplier<?> details, final Gateway gateway)
             throws IOException {
-        return PageServer.open(port, metrics, new PageServer.Content(spec.qualifiedName(), sources, details, gateway));
+        return PageServer.open(port, metrics, users(), new PageServer.Content(spec.qualifiedName(), sources, details, gateway));
     }
 }

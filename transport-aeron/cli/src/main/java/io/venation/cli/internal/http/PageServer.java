@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.venation.aeron.internal.socket.LocalUsers;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.text.CommandMetrics;
@@ -36,10 +37,11 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Shows the status of a command to this machine: a page at {@code /}, JSON at {@code /status}, and text for Prometheus at
+ * Shows the status of a command to its {@link LocalUsers}: a page at {@code /}, JSON at {@code /status}, and text for Prometheus at
  * {@code /metrics}. It changes nothing. The hosts below {@code localhost} belong to the {@link Gateway}. The server rejects
  * requests for other host names, because a foreign page could otherwise read the status under a name that leads to this machine
  * (DNS rebinding). A second server can offer {@code /metrics} and a link's {@code /original}, {@code /live} and {@code /ready} at any address.
+ * All users can request these three routes at the page too.
  */
 public final class PageServer implements AutoCloseable {
     public static final int DEFAULT_PORT = 40_980;
@@ -92,6 +94,7 @@ public final class PageServer implements AutoCloseable {
     }
 
     private final Content content;
+    private final LocalUsers users;
     private final Metrics metrics;
     private final List<HttpServer> servers = new ArrayList<>();
     /** Null until the link has started. */
@@ -102,7 +105,8 @@ public final class PageServer implements AutoCloseable {
     /** 0 if there is no page. */
     private volatile int port;
 
-    private PageServer(final Content content) {
+    private PageServer(final LocalUsers users, final Content content) {
+        this.users = users;
         this.content = content;
         metrics = new Metrics(content.sources());
     }
@@ -112,10 +116,12 @@ public final class PageServer implements AutoCloseable {
      *
      * @param port           of the page, 0 for none. If the default port is in use, the system chooses another one.
      * @param metricsAddress of the second server, null for none.
+     * @param users          who may read the page.
      */
-    public static PageServer open(final int port, final HostPort metricsAddress, final Content content)
+    public static PageServer open(
+            final int port, final HostPort metricsAddress, final LocalUsers users, final Content content)
             throws IOException {
-        final PageServer page = new PageServer(content);
+        final PageServer page = new PageServer(users, content);
         try {
             if (metricsAddress != null) {
                 page.openMetrics(metricsAddress);
@@ -212,7 +218,13 @@ public final class PageServer implements AutoCloseable {
     private void answerLocal(final HttpExchange exchange) throws IOException {
         final RequestHost host = RequestHost.of(exchange);
         final Gateway gateway = content.gateway();
-        if (host == null) {
+        final String refusal = isHealthRoute(exchange.getRequestURI().getPath())
+                ? null
+                : users.refusalOfClient(exchange.getLocalAddress(), exchange.getRemoteAddress());
+        if (refusal != null) {
+            exchange.getResponseHeaders().set("Connection", "close");
+            send(exchange, FORBIDDEN, refusal);
+        } else if (host == null) {
             send(exchange, BAD_REQUEST, "the request needs one valid Host header");
         } else if (gateway != null && host.siteLabel() != null) {
             gateway.answerHost(exchange, host.siteLabel());
@@ -221,6 +233,13 @@ public final class PageServer implements AutoCloseable {
         } else if (gateway == null || !gateway.answerPath(exchange)) {
             answer(exchange, true);
         }
+    }
+
+    /** Returns whether a path is one of a link, which has no gateway, and its answer is only yes or no. */
+    private boolean isHealthRoute(final String path) {
+        return content.original() != null
+                && content.gateway() == null
+                && ("/live".equals(path) || "/ready".equals(path) || (path + "/").startsWith(ORIGINAL + "/"));
     }
 
     private void answer(final HttpExchange exchange, final boolean isLocal) throws IOException {

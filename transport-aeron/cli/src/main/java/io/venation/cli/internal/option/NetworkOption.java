@@ -2,6 +2,7 @@ package io.venation.cli.internal.option;
 
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.internal.encryption.ChannelKeys;
+import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.text.Amount;
 import io.venation.security.KeyDirectory;
@@ -39,7 +40,7 @@ public final class NetworkOption {
             paramLabel = "DIR",
             description =
                     "Authenticate and encrypt with the key and the trusted nodes in this directory, on loopback too"
-                            + " (default: ~/.config/venation/keys outside loopback, no keys on loopback).")
+                            + " (default: ~/.config/venation/keys outside loopback, on loopback no keys, and only this user and root).")
     private Path directory;
 
     @Mixin
@@ -48,8 +49,8 @@ public final class NetworkOption {
     @Option(
             names = "--open",
             description =
-                    "Outside loopback, neither authenticate nor encrypt. Both ends need this option. Use it only in a"
-                            + " closed network.")
+                    "Neither authenticate nor encrypt, and admit all users of this machine. Both ends need this option. Use"
+                            + " it only in a closed network.")
     private boolean isOpen;
 
     /** Null if the option is absent. */
@@ -146,7 +147,7 @@ public final class NetworkOption {
     }
 
     private KeyDirectory keys(final HostPort address, final String danger, final boolean connects) throws IOException {
-        final InetAddress resolved = address.address();
+        final InetAddress resolved = connects ? address.address() : null; // each connection resolves the host again
         final boolean isLoopback = ChannelKeys.isLoopback(address.host());
         if (isOpen && (directory != null || address.node() != null)) {
             throw new ParameterException(
@@ -184,8 +185,23 @@ public final class NetworkOption {
         return keys;
     }
 
-    /** Returns the connections of a driver. The arguments and the result are null if the connections are open. */
+    /** Returns whether a command has these options, and was given {@code --open}. */
+    public static boolean isOpen(final CommandSpec command) {
+        return command.mixins().values().stream()
+                .anyMatch(mixin -> mixin.userObject() instanceof final NetworkOption network && network.isOpen);
+    }
+
+    /** Lets a driver without streams serve all users of this machine, if the command has {@code --open}. Returns the driver. */
+    public EmbeddedDriver admitUsers(final EmbeddedDriver driver) {
+        if (isOpen) {
+            NetworkPaths.of(driver.aeron()).localUsers().isOpen(true);
+        }
+        return driver;
+    }
+
+    /** Calls {@link #admitUsers}, and returns the connections of the driver. The keys and the result are null if the connections are open. */
     public NodeConnections connections(final EmbeddedDriver driver, final KeyDirectory keys) {
+        admitUsers(driver);
         return keys == null ? null : new NodeConnections(driver, keys, SystemNanoClock.INSTANCE, tcp());
     }
 

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 import com.sun.net.httpserver.HttpServer;
 import io.venation.aeron.FreePort;
+import io.venation.aeron.internal.socket.LocalUsers;
 import io.venation.cli.CommandRun;
 import io.venation.cli.internal.option.StoredPath;
 import io.venation.cli.internal.text.CommandMetrics;
@@ -160,6 +161,7 @@ final class GatewayTest {
         page = PageServer.open(
                 PageServer.DEFAULT_PORT,
                 null,
+                ownUser(),
                 new PageServer.Content(
                         "venation node start",
                         List.of(new NodeMetrics(node)),
@@ -169,6 +171,10 @@ final class GatewayTest {
                                 GatewayTest::frame,
                                 folder.resolve("store").toString())));
         port = Integer.parseInt(page.address().replaceAll(".*:|/", ""));
+    }
+
+    private static LocalUsers ownUser() {
+        return new LocalUsers(false, "Use --page-open", _ -> {});
     }
 
     @AfterAll
@@ -678,7 +684,7 @@ final class GatewayTest {
         final Callable<Response> site = () -> request(ownPort, "GET", "my-site.localhost:" + ownPort, "/");
         final PageServer.Content content =
                 new PageServer.Content("test", List.of(), Map::of, new Gateway(names, GatewayTest::frame, "store"));
-        try (PageServer _ = PageServer.open(ownPort, null, content);
+        try (PageServer _ = PageServer.open(ownPort, null, ownUser(), content);
                 ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             final List<Future<Response>> waiting = new ArrayList<>();
             try {

@@ -389,7 +389,7 @@ public final class NetworkPath {
         return socket;
     }
 
-    InetSocketAddress openAddress() {
+    public InetSocketAddress openAddress() {
         return openAddress;
     }
 

@@ -4,6 +4,8 @@ import io.aeron.Aeron;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.driver.Configuration;
+import io.venation.aeron.PlaneContext;
+import io.venation.aeron.internal.socket.LocalUsers;
 import io.venation.internal.CallGate;
 import io.venation.security.internal.DatagramCipher;
 import java.net.InetAddress;
@@ -18,6 +20,7 @@ import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
+import org.slf4j.LoggerFactory;
 
 /** Contains the paths of one embedded driver. Sessions find it through their client. Thread-safe, except as the methods state. */
 public final class NetworkPaths implements AutoCloseable {
@@ -40,6 +43,11 @@ public final class NetworkPaths implements AutoCloseable {
     private final Runnable wake;
     /** By the id of the counter that has the status of the channel. */
     private final Map<Integer, PathSocket> sockets = new ConcurrentHashMap<>();
+
+    private final LocalUsers localUsers = new LocalUsers(
+            Boolean.getBoolean(PlaneContext.OPEN_PROPERTY),
+            LocalUsers.REMEDY,
+            LoggerFactory.getLogger(LocalUsers.class)::warn);
 
     /** Lets a socket wait until no path uses its memory. */
     private final Object turn = new Object();
@@ -74,6 +82,11 @@ public final class NetworkPaths implements AutoCloseable {
     /** Returns the paths of a client's driver, or null if that driver has none. */
     public static NetworkPaths of(final Aeron aeron) {
         return DRIVERS.get(aeron.context().aeronDirectoryName());
+    }
+
+    /** Returns the users of this machine with whom the driver exchanges datagrams without keys. */
+    public LocalUsers localUsers() {
+        return localUsers;
     }
 
     /**

@@ -24,6 +24,7 @@ import io.venation.aeron.internal.path.NetworkPath;
 import io.venation.aeron.internal.path.PathSocket;
 import io.venation.aeron.internal.repair.ParityLayout;
 import io.venation.aeron.internal.repair.ZeroTail;
+import io.venation.aeron.internal.socket.PeerFilter;
 import io.venation.security.internal.DatagramCipher;
 import io.venation.security.internal.DatagramKeys;
 import io.venation.security.internal.DatagramLayout;
@@ -32,10 +33,12 @@ import io.venation.security.internal.PeerAddress;
 import io.venation.tuning.internal.ChannelLimits;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.agrona.BitUtil;
 import org.agrona.collections.Hashing;
+import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -50,6 +53,7 @@ import org.agrona.concurrent.status.AtomicCounter;
  *     ReceiveMemory}), or more than is free;
  * <li>data that is malformed, or that would change received data ({@link ImageGuard});
  * <li>datagrams that no peer has encrypted, if the channel requires keys;
+ * <li>datagrams of other users of this machine, if it does not ({@link PeerFilter});
  * <li>data from an address or a peer other than the one that announced the stream;
  * <li>more than {@value #ASK_LIMIT} datagrams per second of unknown streams from one address. Aeron asks the sender of
  *     each such stream to announce it, and remembers the stream for a second.
@@ -90,6 +94,9 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     private final SetupFlyweight setup = new SetupFlyweight();
     private final RttMeasurementFlyweight measurement = new RttMeasurementFlyweight();
 
+    /** By the index of the destination. An encrypted endpoint uses none. */
+    private final Int2ObjectHashMap<PeerFilter> filters = new Int2ObjectHashMap<>();
+
     /** False after the one attempt, and in the driver of a node. */
     private boolean mayOpenBatch;
 
@@ -129,6 +136,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     public void openDatagramChannel(final AtomicCounter indicator) {
         super.openDatagramChannel(indicator);
         SocketWait.watch(receiveDatagramChannel, context);
+        filters.put(0, newFilter(receiveDatagramChannel, udpChannel()));
         if (!isMulticast()) {
             paths = guard.paths().add(indicator.id(), receiveDatagramChannel, cipher, this::onTunnelled);
             if (cipher != null) {
@@ -140,7 +148,19 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     @Override
     public int addDestination(final ReceiveDestinationTransport transport) {
         SocketWait.watch(transport.receiveDatagramChannel(), context);
-        return super.addDestination(transport);
+        final int transportIndex = super.addDestination(transport);
+        filters.put(transportIndex, newFilter(transport.receiveDatagramChannel(), transport.udpChannel()));
+        return transportIndex;
+    }
+
+    /** A subscription that names only the control address of its publication receives at all addresses. */
+    private PeerFilter newFilter(final DatagramChannel socket, final UdpChannel channel) {
+        final InetSocketAddress named = channel.hasExplicitControl()
+                        && channel.remoteData().getAddress().isAnyLocalAddress()
+                ? channel.localControl()
+                : channel.remoteData();
+        return new PeerFilter(
+                guard.paths().localUsers(), socket, named.getAddress().isLoopbackAddress(), clock);
     }
 
     @Override
@@ -405,6 +425,9 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             final InetSocketAddress source,
             final int transportIndex,
             final boolean isRebuilt) {
+        if (cipher == null && !filters.get(transportIndex).mayContinue(source)) {
+            return 0;
+        }
         final ImageGuard image = images.get(Hashing.compoundKey(header.streamId(), header.sessionId()));
         if (image == null) {
             return mayAsk(source) ? super.onDataPacket(header, buffer, arrivedLength, source, transportIndex) : 0;
@@ -490,6 +513,9 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             final int transportIndex) {
         if (isRaw(source)) {
             onSetupMessage(header, buffer, length - DatagramLayout.OVERHEAD, cipher.source(source), transportIndex);
+            return;
+        }
+        if (cipher == null && !filters.get(transportIndex).mayBegin(source)) {
             return;
         }
         if (length < SetupFlyweight.HEADER_LENGTH || !isValid(header)) {

@@ -17,6 +17,7 @@ import io.venation.aeron.internal.encryption.EndpointKeys;
 import io.venation.aeron.internal.idle.SocketPoll;
 import io.venation.aeron.internal.idle.SocketWait;
 import io.venation.aeron.internal.socket.DatagramBatch;
+import io.venation.aeron.internal.socket.PeerFilter;
 import io.venation.aeron.internal.socket.SocketOutput;
 import io.venation.security.internal.DatagramCipher;
 import io.venation.security.internal.DatagramKeys;
@@ -39,7 +40,7 @@ import org.agrona.concurrent.status.AtomicCounter;
  * of their stream.
  *
  * <p>On an encrypted socket, each stream has its own {@link PacedFlow#peer}. A stream with a {@link PacedFlow#path} does not use the
- * socket at all.
+ * socket at all. A socket without keys exchanges nothing with other users of this machine ({@link PeerFilter}).
  *
  * <p>One thread: the driver's sender.
  */
@@ -76,6 +77,10 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     private PacedFlow repairedFlow;
 
     private int repairedLength;
+    /** Null if the socket is encrypted. */
+    private PeerFilter filter;
+    /** Whether the filter has withheld the current datagram from one of several destinations. */
+    private boolean isWithheld;
 
     PacedSendEndpoint(
             final SendPacing pacing,
@@ -119,6 +124,14 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     public void openDatagramChannel(final AtomicCounter indicator) {
         super.openDatagramChannel(indicator);
         SocketWait.watch(receiveDatagramChannel, context);
+        if (cipher == null) {
+            filter = new PeerFilter(
+                    pacing.localUsers(),
+                    sendDatagramChannel,
+                    udpChannel.hasExplicitControl()
+                            && udpChannel.localControl().getAddress().isLoopbackAddress(),
+                    context.senderCachedNanoClock());
+        }
     }
 
     @Override
@@ -141,7 +154,8 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     @Override
     public InetSocketAddress receive(final ByteBuffer buffer) {
         if (cipher == null) {
-            return socket.apply(buffer);
+            final InetSocketAddress source = socket.apply(buffer);
+            return source != null && filter.mayContinue(source) ? source : null;
         }
         final InetSocketAddress source = cipher.receive(buffer);
         if (source == null || buffer.position() < ANSWER_IDS_OFFSET + 2 * Integer.BYTES) {
@@ -190,7 +204,9 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
             return flow.pathOutput().send(message, flow.peer()) ? length : 0;
         }
         if (cipher == null) {
-            return write(message);
+            isWithheld = false;
+            final int sentLength = write(message);
+            return isWithheld ? length : sentLength;
         }
         final ByteBuffer encrypted = flow == null ? null : cipher.encrypt(message, flow.peer());
         if (encrypted == null) {
@@ -214,7 +230,7 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
 
     /**
      * Aeron calls this before it sends {@link #copy} to one of several destinations. If there is no connection to that node,
-     * it gets a datagram that it cannot decrypt.
+     * it gets a datagram that it cannot decrypt. Without keys, a destination that the filter refuses gets an empty datagram.
      */
     @Override
     public void sendHook(final ByteBuffer buffer, final InetSocketAddress destination) {
@@ -224,6 +240,9 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
             if (encrypted != null) {
                 copy.put(0, encrypted, 0, encrypted.limit());
             }
+        } else if (filter != null && connectAddress == null && !filter.maySend(destination)) {
+            buffer.position(buffer.limit());
+            isWithheld = true;
         }
     }
 
@@ -326,6 +345,9 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     public int send(final ByteBuffer buffer) {
         final int length = buffer.remaining();
         if (repairedFlow != null) {
+            if (!maySend(repairedFlow)) {
+                return length;
+            }
             final int spanLength = repairedFlow.output().addRepair(buffer, repairedFlow);
             repairedLength = spanLength == BLOCKED ? BLOCKED : repairedLength + spanLength;
             return spanLength > 0 ? length : 0;
@@ -338,6 +360,9 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
                 type == HeaderFlyweight.HDR_TYPE_RTTM
                         ? ANSWER_IDS_OFFSET
                         : DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET);
+        if (!maySend(flow)) {
+            return length; // the datagram is lost
+        }
         final boolean isSetup = type == HeaderFlyweight.HDR_TYPE_SETUP;
         if (flow != null && isSetup) {
             flow.onOwnSetup(new SetupFlyweight(datagram));
@@ -349,5 +374,12 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
             return isAdded ? length : 0;
         }
         return transmit(buffer, flow, isSetup);
+    }
+
+    /** Checks the only destination of a stream, which can be null. {@link #sendHook} checks each of several. */
+    private boolean maySend(final PacedFlow flow) {
+        return filter == null
+                || connectAddress == null
+                || filter.maySend(flow == null || flow.path() == null ? connectAddress : flow.path().openAddress());
     }
 }

@@ -14,6 +14,7 @@ import io.venation.aeron.internal.encryption.ChannelNodes;
 import io.venation.aeron.internal.encryption.EndpointKeys;
 import io.venation.aeron.internal.path.NetworkPath;
 import io.venation.aeron.internal.path.NetworkPaths;
+import io.venation.aeron.internal.socket.LocalUsers;
 import io.venation.security.internal.DatagramKeys;
 import io.venation.security.internal.DatagramPeer;
 import java.util.Map;
@@ -58,6 +59,10 @@ public final class SendPacing implements SendChannelEndpointSupplier, FlowContro
 
     public PathAnswers answers() {
         return answers;
+    }
+
+    LocalUsers localUsers() {
+        return paths.localUsers();
     }
 
     /** Returns the nodes of the network, or null. */
