@@ -73,12 +73,12 @@ final class StoredArbiterTest {
     void shouldFailOverToTheRecordedMemberAndTakeTheOriginalBack() throws Exception {
         try (Etcd etcd = restoreArbiter()) {
             folder.assertPrints("arbiter.json", "link arbiter " + etcd.url());
-            sites.run("a", "--all-in ./a/streams --arbiter " + etcd.url());
+            sites.run("a", "--all-in ./a/streams --min-in-sync 1 --arbiter " + etcd.url());
 
             folder.output("link arbiter " + etcd.url() + " --resume");
 
             sites.awaitOriginal("a/streams/prices");
-            sites.run("b", "--all-in ./b/streams --arbiter " + etcd.url());
+            sites.run("b", "--all-in ./b/streams --min-in-sync 1 --arbiter " + etcd.url());
             sites.replicate("a/streams/prices", "salt");
             assertEquals("tea\nmilk\nrice\nsalt\n", folder.output("link read ./b/streams/prices"));
             assertEquals(2, sites.status("b/streams/prices").get("epoch"));
@@ -91,8 +91,8 @@ final class StoredArbiterTest {
         try (Etcd etcd = restoreArbiter()) {
             assertEquals("deleted\n", folder.output("link read ./stale/streams/gone"));
             Files.move(path.resolve("stale/streams/gone"), path.resolve("a/streams/gone"));
-            sites.run("a", "--all-in ./a/streams --arbiter " + etcd.url());
-            sites.run("b", "--all-in ./b/streams --arbiter " + etcd.url());
+            sites.run("a", "--all-in ./a/streams --min-in-sync 1 --arbiter " + etcd.url());
+            sites.run("b", "--all-in ./b/streams --min-in-sync 1 --arbiter " + etcd.url());
 
             CommandFolder.outputOf(sites.write("./b/streams/prices --acknowledge in-sync", "salt\n"));
 

@@ -221,7 +221,8 @@ final class ReplicatedLogTest extends Sites {
     @Test
     void shouldReportNoRoleUntilItsArbiterOrTheOperatorNamesIt() throws Exception {
         prepare();
-        final Failover absent = Failover.of(URI.create("http://" + FreePort.findAddress() + "/shop"), null);
+        final Failover absent = Failover.of(URI.create("http://" + FreePort.findAddress() + "/shop"), null)
+                .withMinInSync(1);
         final Log log = start(builder("a", "b").failover(absent).timeout(SHORT)).log("orders");
         assertContains("the arbiter does not name", failure(NotStoredException.class, log.append(bytes("refused"))));
         assertFalse(log.role().isOriginal());

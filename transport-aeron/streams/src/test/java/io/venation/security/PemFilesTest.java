@@ -33,7 +33,7 @@ final class PemFilesTest {
     }
 
     private void assertRefused(final String cause) {
-        final String message = assertThrows(IOException.class, () -> PemFiles.serverContext(file, file))
+        final String message = assertThrows(IOException.class, () -> PemFiles.watch(file, null, null))
                 .getMessage();
         assertTrue(message.startsWith(file + ": " + cause), message);
     }
@@ -41,7 +41,7 @@ final class PemFilesTest {
     @Test
     void shouldReadFilesThatWereJoinedWithoutALineEnd() throws IOException {
         Files.writeString(file, "Bag Attributes\n" + certificate + key, StandardCharsets.UTF_16);
-        assertEquals("TLS", PemFiles.serverContext(file, file).getProtocol());
+        assertEquals("TLS", PemFiles.watch(file, null, null).get().context().getProtocol());
     }
 
     @Test

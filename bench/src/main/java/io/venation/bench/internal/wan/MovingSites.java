@@ -84,6 +84,7 @@ final class MovingSites {
                 "--create=" + creates));
         if (failsOver) {
             words.add("--arbiter=http://127.0.0.1:" + ETCD_PORT + "/bench");
+            words.add("--min-in-sync=1"); // the writer continues after the kill of one site
         }
         processes.put(site, line.startVenation(site, words.toArray(String[]::new)));
     }

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -15,7 +16,7 @@ import javax.net.ssl.SSLContext;
  *
  * @param address     to listen at.
  * @param advertised  the address that clients get for their further connections. Its host is not resolved.
- * @param tls         null for plain TCP.
+ * @param contexts    returns the present context of TLS; null for plain TCP.
  * @param users       null if clients need no login.
  * @param directories of the streams.
  * @param layout      where clients can create topics.
@@ -25,12 +26,17 @@ import javax.net.ssl.SSLContext;
 public record KafkaOptions(
         InetSocketAddress address,
         InetSocketAddress advertised,
-        SSLContext tls,
+        Supplier<SSLContext> contexts,
         Users users,
         StreamDirectories directories,
         Layout layout,
         Writing writing,
         Consumer<String> log) {
+    /** Returns the context for a new connection, or null for plain TCP. */
+    SSLContext tls() {
+        return contexts == null ? null : contexts.get();
+    }
+
     /**
      * Describes the sites.
      *

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
@@ -49,7 +50,7 @@ final class Broker implements AutoCloseable {
     int connectionLimit = KafkaEndpoint.CONNECTION_LIMIT;
     StreamDirectories directories;
     KafkaOptions.Layout layout = new KafkaOptions.Layout(null, false, false, 1, 1, Retention.ALL);
-    SSLContext tls;
+    Supplier<SSLContext> tls;
     KafkaOptions.Users users;
     KafkaEndpoint endpoint;
 

@@ -94,7 +94,7 @@ final class LoginTest extends SingleSite {
     @Test
     void shouldServeStockClientsOverTls() throws Exception {
         final Path certificate = certificate();
-        broker.tls = PemFiles.serverContext(certificate, folder.resolve("key.pem"));
+        broker.tls = PemFiles.watch(certificate, folder.resolve("key.pem"), null).get()::context;
         broker.restart();
         try (KafkaProducer<String, String> producer = broker.producer(login(certificate, "shop", "secret-1"));
                 KafkaConsumer<String, String> reader = broker.consumer(login(certificate, "billing", "secret-2"));
@@ -121,10 +121,10 @@ final class LoginTest extends SingleSite {
                         .generateKeyPair()
                         .getPrivate()
                         .getEncoded());
-        assertTrue(assertThrows(IOException.class, () -> PemFiles.serverContext(certificate, foreign))
+        assertTrue(assertThrows(IOException.class, () -> PemFiles.watch(certificate, foreign, null))
                 .getMessage()
                 .contains("is not the key"));
-        assertTrue(assertThrows(IOException.class, () -> PemFiles.serverContext(certificate, certificate))
+        assertTrue(assertThrows(IOException.class, () -> PemFiles.watch(certificate, null, null))
                 .getMessage()
                 .contains("openssl pkey"));
     }

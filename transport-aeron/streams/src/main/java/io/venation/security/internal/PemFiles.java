@@ -19,12 +19,18 @@ import java.security.interfaces.RSAKey;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.PSSParameterSpec;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -33,48 +39,72 @@ import javax.net.ssl.TrustManagerFactory;
 import org.bouncycastle.util.encoders.DecoderException;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
-import org.slf4j.LoggerFactory;
 
 /** Reads the certificates and keys for TLS with other programs. */
 public final class PemFiles {
     private static final int LENGTH_LIMIT = 1 << 20;
 
+    /**
+     * Contains what the files had at one time.
+     *
+     * @param context      for either end of a connection.
+     * @param certificates whose expiry matters, by file.
+     */
+    public record Tls(SSLContext context, Map<Path, List<X509Certificate>> certificates) {
+        /** Returns the warnings of {@link CertificateExpiry}. They stop nothing, because the clock can be wrong. */
+        public List<String> warnings(final Instant now) {
+            return certificates.entrySet().stream()
+                    .flatMap(file -> CertificateExpiry.warnings(file.getKey().toString(), file.getValue(), now).stream())
+                    .toList();
+        }
+    }
+
     private PemFiles() {}
 
     /**
-     * Returns the context of a server. Both arguments can name the same file.
+     * Reads the files, and lets the caller poll them for changes.
      *
-     * @param chainFile the certificate, then those of its issuers.
-     * @param keyFile   its key in PKCS #8, without a password.
+     * @param chainFile   the certificate, then those of its issuers; null for a client without a certificate.
+     * @param keyFile     its key in PKCS #8, without a password; null if it is in the first file.
+     * @param issuersFile the certificates that this end trusts, or null for those of the JDK.
      */
-    public static SSLContext serverContext(final Path chainFile, final Path keyFile) throws IOException {
-        return context(chainFile, keyFile, null);
+    public static WatchedFiles<Tls> watch(final Path chainFile, final Path keyFile, final Path issuersFile)
+            throws IOException {
+        return new WatchedFiles<>(
+                Stream.of(chainFile, keyFile, issuersFile).filter(Objects::nonNull).distinct().toList(),
+                () -> read(chainFile, keyFile == null ? chainFile : keyFile, issuersFile),
+                Tls::warnings);
     }
 
-    /**
-     * Returns the context of either end.
-     *
-     * @param chainFile   as above, or null for a client without a certificate.
-     * @param issuersFile the certificates that it trusts, or null for those of the JDK.
-     */
-    public static SSLContext context(final Path chainFile, final Path keyFile, final Path issuersFile)
-            throws IOException {
+    private static Tls read(final Path chainFile, final Path keyFile, final Path issuersFile) throws IOException {
+        final Map<Path, List<X509Certificate>> certificates = new LinkedHashMap<>();
         try {
+            TrustManager[] trust = null;
+            if (issuersFile != null) {
+                final List<X509Certificate> issuers = chain(issuersFile);
+                trust = trustManagers(issuers);
+                // The file can still list an issuer that a newer one has replaced.
+                certificates.put(
+                        issuersFile,
+                        List.of(Collections.max(issuers, Comparator.comparing(X509Certificate::getNotAfter))));
+            }
+            KeyManager[] keys = null;
+            if (chainFile != null) {
+                certificates.put(chainFile, chain(chainFile));
+                keys = keyManagers(certificates.get(chainFile).toArray(Certificate[]::new), chainFile, keyFile);
+            }
             final SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    chainFile == null ? null : keyManagers(chainFile, keyFile),
-                    issuersFile == null ? null : trustManagers(issuersFile),
-                    null);
-            return context;
+            context.init(keys, trust, null);
+            return new Tls(context, certificates);
         } catch (final GeneralSecurityException e) {
             throw new IOException("TLS: " + e.getMessage(), e);
         }
     }
 
-    private static TrustManager[] trustManagers(final Path file) throws IOException, GeneralSecurityException {
+    private static TrustManager[] trustManagers(final List<X509Certificate> issuers) throws IOException, GeneralSecurityException {
         final KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        for (final Certificate issuer : chain(file)) {
+        for (final Certificate issuer : issuers) {
             store.setCertificateEntry("issuer-" + store.size(), issuer);
         }
         final TrustManagerFactory managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -82,9 +112,8 @@ public final class PemFiles {
         return managers.getTrustManagers();
     }
 
-    private static KeyManager[] keyManagers(final Path chainFile, final Path keyFile) throws IOException {
-        final Certificate[] chain = chain(chainFile);
-        warnUnlessValid(chainFile, (X509Certificate) chain[0]);
+    private static KeyManager[] keyManagers(final Certificate[] chain, final Path chainFile, final Path keyFile)
+            throws IOException {
         final List<byte[]> keys = read(keyFile, "PRIVATE KEY");
         if (keys.isEmpty()) {
             throw new IOException(keyFile + ": has no key in PKCS #8 without a password. Convert it: openssl pkey -in "
@@ -110,20 +139,6 @@ public final class PemFiles {
         }
     }
 
-    private static void warnUnlessValid(final Path file, final X509Certificate certificate) throws IOException {
-        try {
-            certificate.checkValidity();
-        } catch (final CertificateException _) {
-            // Some clients do not check it, and a wrong clock must not stop the site.
-            LoggerFactory.getLogger(PemFiles.class)
-                    .warn(
-                            "{}: clients refuse the certificate, because it has expired or is not valid yet. It is valid from {} to {}",
-                            file,
-                            certificate.getNotBefore().toInstant(),
-                            certificate.getNotAfter().toInstant());
-        }
-    }
-
     /** Returns the content of each block with this label. */
     private static List<byte[]> read(final Path file, final String label) throws IOException {
         final String text = TypedText.read(file, LENGTH_LIMIT).stream()
@@ -143,11 +158,11 @@ public final class PemFiles {
         return contents;
     }
 
-    private static Certificate[] chain(final Path file) throws IOException {
-        final Set<Certificate> chain = new LinkedHashSet<>(); // a full chain can repeat the certificate
+    private static List<X509Certificate> chain(final Path file) throws IOException {
+        final Set<X509Certificate> chain = new LinkedHashSet<>(); // a full chain can repeat the certificate
         try {
             for (final byte[] content : read(file, "CERTIFICATE")) {
-                chain.add(
+                chain.add((X509Certificate)
                         CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(content)));
             }
         } catch (final CertificateException e) {
@@ -158,7 +173,7 @@ public final class PemFiles {
             throw new IOException(
                     file + ": has no line -----BEGIN CERTIFICATE-----. Give a certificate in the format PEM");
         }
-        return chain.toArray(Certificate[]::new);
+        return List.copyOf(chain);
     }
 
     private static void requirePair(final PrivateKey key, final Certificate certificate)

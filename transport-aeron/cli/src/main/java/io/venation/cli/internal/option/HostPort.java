@@ -16,6 +16,9 @@ import java.net.SocketException;
 import java.net.StandardProtocolFamily;
 import java.net.UnknownHostException;
 import java.nio.channels.DatagramChannel;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -27,6 +30,24 @@ import picocli.CommandLine.TypeConversionException;
  * @param node name of the trusted node that must be there, or null for any.
  */
 public record HostPort(String host, int port, String node) {
+    private static final long NAME_WAIT_NS = TimeUnit.MINUTES.toNanos(2);
+
+    /** Resolves the host of a service. Its name can appear after its start, as that of a pod does, so this waits for two minutes. */
+    public InetAddress awaitAddress(final Consumer<String> log) {
+        final long startNs = System.nanoTime();
+        for (boolean isFirst = true; System.nanoTime() - startNs < NAME_WAIT_NS; isFirst = false) {
+            try {
+                return InetAddress.getByName(host);
+            } catch (final UnknownHostException _) {
+                if (isFirst) {
+                    log.accept(host + ": unknown host. Trying again for two minutes");
+                }
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+            }
+        }
+        return address();
+    }
+
     public InetAddress address() {
         try {
             return InetAddress.getByName(host);

@@ -31,39 +31,44 @@ public final class TriedArbiter implements AutoCloseable {
         path = settings.arbiter().getRawPath() + "/try-" + UUID.randomUUID();
     }
 
-    private EtcdArbiter open(final URI url) {
-        return new EtcdArbiter(new Failover(
-                url, settings.tls(), settings.user(), settings.password(), settings.minInSync(), settings.silence()));
+    private EtcdArbiter open(final List<URI> members) throws IOException {
+        return new EtcdArbiter(Failover.ofMembers(members, settings.files()));
     }
 
     /** Throws unless the sites will be able to use the arbiter. */
     void check(final CutNetwork network) throws IOException {
-        check(settings.arbiter().resolve(path), "");
+        final List<URI> members =
+                settings.members().stream().map(url -> url.resolve(path)).toList();
+        check(members, "");
         check(
-                urlOf(0, network),
+                urlsOf(0, network),
                 ". The sites of the trial reach it at 127.0.0.1, so its certificate needs that address too");
-        client = open(settings.arbiter().resolve(path));
+        client = open(members);
     }
 
-    private void check(final URI url, final String advice) {
-        try (EtcdArbiter arbiter = open(url)) {
+    private void check(final List<URI> members, final String advice) throws IOException {
+        try (EtcdArbiter arbiter = open(members)) {
             arbiter.read().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
         } catch (final CompletionException e) {
-            throw new CommandFailure(settings.arbiter() + ": " + RecordClient.describe(e) + advice, e);
+            throw new CommandFailure(settings + ": " + RecordClient.describe(e) + advice, e);
         }
     }
 
-    private URI urlOf(final int site, final CutNetwork network) throws IOException {
-        final URI url = settings.arbiter();
-        final int port = url.getPort() < 0 ? url.toURL().getDefaultPort() : url.getPort();
-        return URI.create(
-                url.getScheme() + "://" + network.exit(site, new InetSocketAddress(url.getHost(), port)) + path);
+    private List<URI> urlsOf(final int site, final CutNetwork network) throws IOException {
+        final List<URI> urls = new ArrayList<>();
+        for (final URI url : settings.members()) {
+            final int port = url.getPort() < 0 ? url.toURL().getDefaultPort() : url.getPort();
+            urls.add(URI.create(
+                    url.getScheme() + "://" + network.exit(site, new InetSocketAddress(url.getHost(), port)) + path));
+        }
+        return urls;
     }
 
-    /** Returns the options of a site. */
+    /** Returns the options of a site. The trial expects writes while one site is left, and it never destroys a disk. */
     List<String> options(final int site, final CutNetwork network) throws IOException {
         final List<String> options = new ArrayList<>(login);
-        options.add("--arbiter=" + urlOf(site, network));
+        urlsOf(site, network).forEach(url -> options.add("--arbiter=" + url));
+        options.add("--min-in-sync=1");
         return options;
     }
 

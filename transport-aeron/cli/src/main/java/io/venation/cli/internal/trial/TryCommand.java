@@ -10,12 +10,12 @@ import io.venation.cli.internal.text.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.URI;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -194,10 +194,11 @@ public final class TryCommand implements VenationCommand {
 
     @Option(
             names = "--arbiter",
+            split = ",",
             paramLabel = "URL",
             description =
-                    "With link: let the sites fail over by themselves, through this member of etcd. The trial uses a new key below the path, and removes it.")
-    private URI arbiter;
+                    "With link: let the sites fail over by themselves, through these members of one etcd. The trial uses a new key below the path, and removes it.")
+    private List<String> arbiter;
 
     @Mixin
     private ArbiterLogin login;
@@ -299,9 +300,8 @@ public final class TryCommand implements VenationCommand {
         require(faultCount == null || faultCount >= 1, "--faults=" + faultCount + ": must be at least 1");
         Signals.defer();
         final long chosenSeed = chooseSeed();
-        final TriedArbiter etcd = arbiter == null
-                ? null
-                : new TriedArbiter(login.failover(arbiter, 1, Duration.ofSeconds(3)), login.arguments());
+        final TriedArbiter etcd =
+                arbiter == null ? null : new TriedArbiter(login.failover(arbiter), login.arguments());
         try (LinkTrial trial = new LinkTrial(console, count, port, json, etcd)) {
             final Record speed = faultCount == null && seconds == null && arbiter == null ? measure(console) : null;
             final LinkTrial.Audit audit =

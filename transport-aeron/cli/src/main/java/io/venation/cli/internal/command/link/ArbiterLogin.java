@@ -1,15 +1,11 @@
 package io.venation.cli.internal.command.link;
 
 import io.venation.link.Failover;
-import io.venation.security.internal.PemFiles;
-import io.venation.tuning.internal.TypedText;
-import java.io.IOException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -18,8 +14,6 @@ import picocli.CommandLine.Spec;
 
 /** Defines the options with which a command reaches etcd. */
 public final class ArbiterLogin {
-    private static final int LOGIN_LIMIT = 4_096;
-
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -66,38 +60,23 @@ public final class ArbiterLogin {
                 .toList();
     }
 
-    /** Reads the files. */
-    public Failover failover(final URI arbiter, final int minInSync, final Duration silence) throws IOException {
-        if (key != null && certificate == null) {
-            throw new ParameterException(spec.commandLine(), "--arbiter-key: needs --arbiter-cert");
-        }
-        final String line = login == null ? null : readLogin();
+    /** Returns the settings for these members of etcd. Spaces around a URL do not count. */
+    public Failover failover(final List<String> members) {
         try {
-            return new Failover(
-                    arbiter,
-                    issuers == null && certificate == null
-                            ? null
-                            : PemFiles.context(
-                                    certificate,
-                                    certificate == null ? null : Objects.requireNonNullElse(key, certificate),
-                                    issuers),
-                    line == null ? null : line.substring(0, line.indexOf(':')),
-                    line == null ? null : line.substring(line.indexOf(':') + 1),
-                    minInSync,
-                    silence);
+            return Failover.ofMembers(
+                    members.stream().map(ArbiterLogin::parse).toList(),
+                    new Failover.Files(issuers, certificate, key, login));
         } catch (final IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
     }
 
-    private String readLogin() throws IOException {
-        final List<String> lines = TypedText.read(login, LOGIN_LIMIT).stream()
-                .map(TypedText.Line::text)
-                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                .toList();
-        if (lines.size() != 1 || !lines.getFirst().matches("[^:]+:.+")) {
-            throw new IOException(login + ": must have one line, USER:PASSWORD");
+    private static URI parse(final String url) {
+        try {
+            return new URI(url.strip());
+        } catch (final URISyntaxException e) { // its message would repeat a password in the URL
+            throw new IllegalArgumentException(
+                    "the arbiter must be a URL like https://10.0.0.3:2379/shop, or several with commas between them", e);
         }
-        return lines.getFirst();
     }
 }

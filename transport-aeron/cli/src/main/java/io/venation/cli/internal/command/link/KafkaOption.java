@@ -10,6 +10,7 @@ import io.venation.link.Failover;
 import io.venation.link.internal.aeron.SitePlan;
 import io.venation.link.internal.write.Originals;
 import io.venation.security.internal.PemFiles;
+import io.venation.security.internal.WatchedFiles;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -73,7 +74,7 @@ final class KafkaOption {
             paramLabel = "LEVEL",
             converter = AcknowledgementName.class,
             description =
-                    "What Kafka's acks=all means: durable, in-sync or replicated=K (default: in-sync with --peer, otherwise durable).")
+                    "What Kafka's acks=all means: durable, in-sync or replicated=K (default: in-sync if the stream has a peer, otherwise durable).")
     private Acknowledgement acknowledgement;
 
     @Option(
@@ -83,6 +84,9 @@ final class KafkaOption {
             description =
                     "Compression of the records of Kafka's producers in the journal (default: as before; zstd for a stream that has had neither keys nor compression).")
     private Compression compression;
+
+    /** Null without a certificate. */
+    private WatchedFiles<PemFiles.Tls> tls;
 
     boolean isGiven() {
         return address != null;
@@ -102,7 +106,7 @@ final class KafkaOption {
                     "--compress and the options --kafka-* need --kafka HOST:PORT");
             return null;
         }
-        final InetAddress host = address.address();
+        final InetAddress host = address.awaitAddress(log);
         require(
                 host.isLoopbackAddress() || (certificate != null && users != null),
                 NAME + "=" + address.text() + ": is not loopback, so it needs --kafka-cert and --kafka-users");
@@ -114,13 +118,12 @@ final class KafkaOption {
                 ? new HostPort(SitePlan.hostName(), address.port(), null)
                 : Objects.requireNonNullElse(advertised, address);
         final Acknowledgement level = Objects.requireNonNullElse(
-                acknowledgement, peerCount > 0 ? Acknowledgement.IN_SYNC : new Acknowledgement.Durable());
+                acknowledgement, site.peers.isEmpty() ? Acknowledgement.DEFAULT : Acknowledgement.IN_SYNC);
+        tls = certificate == null ? null : PemFiles.watch(certificate, key, null);
         return new KafkaOptions(
                 new InetSocketAddress(host, address.port()),
                 InetSocketAddress.createUnresolved(named.host(), named.port()),
-                certificate == null
-                        ? null
-                        : PemFiles.serverContext(certificate, Objects.requireNonNullElse(key, certificate)),
+                tls == null ? null : () -> tls.get().context(),
                 users == null ? null : new KafkaUsers(users, SystemNanoClock.INSTANCE, log),
                 directories,
                 new KafkaOptions.Layout(

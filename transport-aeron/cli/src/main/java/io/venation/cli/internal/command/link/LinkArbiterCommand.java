@@ -5,12 +5,12 @@ import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.text.Json;
 import io.venation.frame.internal.PrintableText;
+import io.venation.link.Failover;
 import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.EtcdArbiter;
 import io.venation.link.internal.arbiter.RecordClient;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
 public final class LinkArbiterCommand extends StorageCommand {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    @Parameters(index = "0", paramLabel = "URL", description = "The value of `link run --arbiter`.")
-    private URI url;
+    @Parameters(arity = "1..*", split = ",", paramLabel = "URL", description = "The values of `link run --arbiter`.")
+    private List<String> members;
 
     @Option(names = "--pause", description = "Let no site take over by itself. The original still drops silent sites.")
     private boolean pauses;
@@ -48,12 +48,13 @@ public final class LinkArbiterCommand extends StorageCommand {
         if (pauses && resumes) {
             throw new ParameterException(spec().commandLine(), "give either --pause or --resume");
         }
-        try (Arbiter arbiter = new EtcdArbiter(login.failover(url, 1, TIMEOUT))) {
+        final Failover settings = login.failover(members);
+        try (Arbiter arbiter = new EtcdArbiter(settings)) {
             print(RecordClient.change(arbiter, this::change)
                     .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .join());
         } catch (final CompletionException e) {
-            throw new CommandFailure(url + ": " + RecordClient.describe(e), e);
+            throw new CommandFailure(settings + ": " + RecordClient.describe(e), e);
         }
         return VenationMain.EXIT_OK;
     }

@@ -10,11 +10,11 @@ import io.venation.kafka.internal.KafkaEndpoint;
 import io.venation.kafka.internal.KafkaOptions;
 import io.venation.link.Failover;
 import io.venation.link.internal.aeron.LinkAgent;
+import io.venation.link.internal.aeron.PeerList;
 import io.venation.link.internal.aeron.SitePlan;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.tuning.internal.Units;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -103,16 +103,17 @@ public final class LinkRunCommand extends SiteCommand {
 
     @Option(
             names = "--arbiter",
+            split = ",",
             paramLabel = "URL",
             description =
-                    "Fail over automatically, with all streams. The URL names a member of etcd at a third place and a key, such as https://10.0.0.3:2379/shop. Give all sites the same one.")
-    private URI arbiter;
+                    "Fail over automatically, with all streams. The URL names a member of etcd at a third place and a key, such as https://10.0.0.3:2379/shop. For several members of one etcd, repeat it or use commas. Give all sites the same key.")
+    private List<String> arbiter;
 
     @Option(
             names = "--min-in-sync",
             paramLabel = "N",
             description =
-                    "With --arbiter: acknowledge nothing as in-sync while fewer sites are, this one included (default 1).")
+                    "With --arbiter: acknowledge nothing as in-sync while fewer sites are, this one included (default: 2 with three or more sites). Two sites must choose what happens while one is down: 2 stops the writers, and 1 lets them continue on one disk.")
     private Integer minInSync;
 
     @Option(
@@ -135,7 +136,7 @@ public final class LinkRunCommand extends SiteCommand {
 
     private KafkaEndpoint kafkaEndpoint;
 
-    private Failover failover() throws IOException {
+    private Failover failover() {
         if (arbiter == null) {
             if (minInSync != null || silence != null || login.isGiven()) {
                 throw new ParameterException(
@@ -144,16 +145,11 @@ public final class LinkRunCommand extends SiteCommand {
             }
             return null;
         }
-        final int minimum = Objects.requireNonNullElse(minInSync, 1);
-        if (peers.isEmpty() || minimum > peers.size() + 1) {
-            throw new ParameterException(
-                    spec().commandLine(),
-                    "--arbiter: needs a --peer for each other site, and enough of them for --min-in-sync");
-        }
         final Duration time = Units.duration(Objects.requireNonNullElse(silence, "3s"))
                 .orElseThrow(() -> new ParameterException(
                         spec().commandLine(), "--failover-after=" + silence + ": must be a time like 3s"));
-        return login.failover(arbiter, minimum, time);
+        final Failover failover = login.failover(arbiter).withSilence(time);
+        return minInSync == null ? failover : failover.withMinInSync(minInSync);
     }
 
     @Override
@@ -182,13 +178,26 @@ public final class LinkRunCommand extends SiteCommand {
             throw new ParameterException(
                     spec().commandLine(), "--together: needs --all-in PARENT, and no other directory");
         }
+        try {
+            planSite(plan);
+        } catch (final IllegalArgumentException e) {
+            throw new ParameterException(spec().commandLine(), e.getMessage(), e);
+        }
+    }
+
+    private void planSite(final SitePlan plan) throws IOException {
         plan.failover = failover();
+        listen.awaitAddress(plan.log);
         plan.keys = network.keys(listen, "read and change the streams");
         for (final String peer : peers) {
             final HostPort address = addPeer(plan, peer, 0);
             plan.keys = plan.keys == null ? network.keys(address, "read and change the streams") : plan.keys;
         }
         plan.endpoint = listen.toListen();
+        final PeerList sites = new PeerList(plan);
+        if (plan.failover != null) {
+            plan.failover = plan.failover.withMinInSync(sites.minInSync());
+        }
         final SiteDirectories streams =
                 new SiteDirectories(directories, parent, isTogether ? parent : null, kafka.isGiven());
         plan.directories = streams;
@@ -196,7 +205,7 @@ public final class LinkRunCommand extends SiteCommand {
         plan.creates = creates;
         plan.rewinds = rewinds;
         plan.restarts = restarts;
-        kafkaOptions = kafka.options(streams, plan, peers.size(), plan.failover, plan.log);
+        kafkaOptions = kafka.options(streams, plan, sites.siteCount() - 1, plan.failover, plan.log);
     }
 
     @Override

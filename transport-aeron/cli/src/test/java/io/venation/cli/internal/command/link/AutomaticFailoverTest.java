@@ -22,13 +22,11 @@ import io.venation.link.internal.arbiter.RecordClient;
 import io.venation.log.Log;
 import io.venation.log.NotStoredException;
 import io.venation.log.Site;
-import io.venation.security.KeyDirectory;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -59,7 +57,7 @@ final class AutomaticFailoverTest {
     }
 
     private Forked start(final String site, final Etcd etcd) throws Exception {
-        return start(site, " --arbiter " + etcd.url() + etcd.login());
+        return start(site, " --min-in-sync 1 --arbiter " + etcd.url() + etcd.login());
     }
 
     private Forked start(final String site, final String options) throws Exception {
@@ -246,17 +244,19 @@ final class AutomaticFailoverTest {
 
     @Test
     void shouldRefuseAnAppendBelowTheMinimum() throws Exception {
-        final KeyDirectory keys = new KeyDirectory(folder.resolve("keys"));
-        keys.trust("b", new KeyDirectory(folder.resolve("other")).key().id(), addresses.get("b"), "read:*");
         at("a/orders").write("write --lines", "one");
         try (Etcd etcd = new Etcd(folder.resolve("etcd"), false);
                 Site site = Site.builder(folder.resolve("a"))
-                        .keys(keys)
+                        .withoutKeys("a")
+                        .peer(addresses.get("b"))
                         .listen(addresses.get("a"))
                         .acknowledge(Acknowledgement.IN_SYNC)
-                        .failover(new Failover(URI.create(etcd.url()), null, null, null, 2, Duration.ofSeconds(3)))
+                        .failover(Failover.of(URI.create(etcd.url()), null).withMinInSync(2))
                         .start()) {
             final Log log = site.log("orders");
+            try (Forked b = start("b", " --min-in-sync 2 --arbiter " + etcd.url())) {
+                b.waitFor(() -> arbiter(etcd.url()).out().contains("orders: 2 sites"));
+            }
             Turns.until(() ->
                     log.role().isOriginal() && at("a/orders").out("status").contains("has 1 of the 2 sites"));
             final ExecutionException refusal = assertThrows(ExecutionException.class, log.append(new byte[1])::get);
@@ -304,7 +304,7 @@ final class AutomaticFailoverTest {
                 "skipped: needs haproxy and kcat");
         try (Etcd etcd = new Etcd(folder.resolve("etcd"), false);
                 ProxiedSites sites = new ProxiedSites()) {
-            sites.options = "--arbiter " + etcd.url();
+            sites.options = "--min-in-sync 1 --arbiter " + etcd.url();
             sites.start(folder, "orders");
             produce(sites, "one");
             sites.kill(0);
@@ -320,7 +320,7 @@ final class AutomaticFailoverTest {
         try (Etcd etcd = new Etcd(folder.resolve("etcd"), false);
                 ProxiedSites sites = new ProxiedSites()) {
             sites.isAllIn = true;
-            sites.options = "--arbiter " + etcd.url();
+            sites.options = "--min-in-sync 1 --arbiter " + etcd.url();
             sites.start(folder, "orders");
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", sites.address))) {
                 admin.createTopics(List.of(new NewTopic("orders", 1, (short) 2)))
@@ -399,6 +399,9 @@ final class AutomaticFailoverTest {
                         " --arbiter https://user:secret@127.0.0.1:2379/shop", "without a password",
                         " --arbiter https://127.0.0.1:2379/shop --min-in-sync 3", "enough of them",
                         " --arbiter https://127.0.0.1:2379/shop --failover-after 1s", "from 2 s",
+                        " --arbiter https://127.0.0.1:2379/shop", "With --min-in-sync 1, writes continue on one disk",
+                        " --arbiter https://127.0.0.1:1/shop,https://127.0.0.1:2/bank", "the same path",
+                        " --arbiter http://127.0.0.1:1/shop --arbiter-ca ca.pem", "certificates need https",
                         " --min-in-sync 2", "need --arbiter")
                 .forEach((options, problem) -> {
                     final CommandRun refused = CommandRun.of((run + options).split(" "));

@@ -107,7 +107,7 @@ final class KafkaGroupFailoverTest {
                 ProxiedSites sites = new ProxiedSites();
                 ExecutorService threads = Executors.newCachedThreadPool()) {
             sites.isAllIn = true;
-            sites.options = "--arbiter " + etcd.url();
+            sites.options = "--min-in-sync 1 --arbiter " + etcd.url();
 
             sites.start(folder, "orders");
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", sites.address))) {
