@@ -122,7 +122,7 @@ final class StoredMessagesTest {
         assertEquals(LONG + "\nmilk\nrice\nsalt\n" + added, folder.output("link read ./a/orders --consumer billing"));
         assertEquals("", folder.output("link read ./a/orders --consumer billing"));
         running.getLast()
-                .waitFor(() -> folder.run("link prove ./a/orders 7").exitCode() == 0
+                .waitFor(() -> folder.run("link prove --disclose ./a/orders 7").exitCode() == 0
                         && rows(prove("a/orders", 7), "nodes", "id").size() == 2);
     }
 
@@ -223,7 +223,7 @@ final class StoredMessagesTest {
 
     /** Makes a proof, and returns the result of its check. */
     private Map<String, Object> prove(final String journal, final Object number) throws IOException {
-        final CommandRun run = folder.run("link prove ./" + journal + " " + number);
+        final CommandRun run = folder.run("link prove --disclose ./" + journal + " " + number);
         assertEquals(0, run.exitCode(), run::err);
         Files.write(path.resolve("new.proof"), run.outBytes());
         return JSON.std.mapFrom(folder.output("inspect ./new.proof --json"));

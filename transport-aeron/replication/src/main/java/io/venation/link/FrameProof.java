@@ -8,12 +8,14 @@ import io.venation.internal.codec.link.FrameProofDecoder;
 import io.venation.internal.codec.link.FrameProofEncoder;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
+import io.venation.journal.internal.StreamContent;
 import io.venation.link.internal.proof.SignedHead;
 import io.venation.link.internal.proof.SignedHeads;
 import io.venation.merkle.InclusionProof;
 import io.venation.merkle.MerkleHasher;
 import io.venation.merkle.internal.ConsistencyProof;
 import io.venation.merkle.internal.MerkleTree;
+import io.venation.message.internal.MessageLayout;
 import io.venation.receipt.Digest;
 import io.venation.receipt.internal.ReceiptIds;
 import io.venation.receipt.internal.ReceiptLayout;
@@ -76,12 +78,40 @@ public record FrameProof(UUID streamId, long sequence, Digest digest, byte[] pay
      * @param sequence  of the frame.
      * @param kernels   of the calling thread.
      * @return the encoded proof.
-     * @throws StoreException if the frame is damaged or not kept, or no node has signed it.
+     * @throws StoreException if the frame is damaged or not kept, or no node has signed it. Also if it can contain several
+     *                        messages: see {@link #makeDisclosing}.
      * @throws IOException    if the disk fails.
      */
     public static byte[] make(final Path directory, final long sequence, final FrameKernels kernels)
             throws IOException {
+        final byte[] proof = makeDisclosing(directory, sequence, kernels);
+        try (JournalControl control = JournalControl.open(directory);
+                Arena arena = Arena.ofConfined()) {
+            if (control.content() != StreamContent.MESSAGES) {
+                return proof;
+            }
+            final long frame = arena.allocate(SealedFrameLayout.LENGTH, 64).address();
+            final byte[] payload = check(proof, kernels).payload();
+            OffHeap.put(frame, payload, 0, payload.length);
+            final int count = MessageLayout.count(frame);
+            if (count > 1 || count == 0 && MessageLayout.isBlock(frame)) { // only its last frame has the count
+                throw disclosure(
+                        directory,
+                        "the proof of frame " + sequence + " would disclose "
+                                + (count > 1 ? count + " messages" : "a part of a block, which can have many messages"));
+            }
+            return proof;
+        }
+    }
+
+    /** Does the same as {@link #make}, even if the frame contains several messages. Each reader of the proof can read them. */
+    public static byte[] makeDisclosing(final Path directory, final long sequence, final FrameKernels kernels)
+            throws IOException {
         return make(directory, sequence, sequence, kernels).getFirst();
+    }
+
+    static StoreException disclosure(final Path directory, final String problem) {
+        return new StoreException(directory, problem + ". To allow that, add --disclose, or call makeDisclosing in Java");
     }
 
     /** Makes a proof of each frame from {@code from} to {@code last}. The proofs of one segment have the same heads. */

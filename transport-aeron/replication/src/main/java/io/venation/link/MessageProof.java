@@ -32,7 +32,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Proves that nodes had a message on disk. Anyone can check it offline. The encoded proof contains a {@link FrameProof} for each frame
- * of the message, or of its compressed block. So it also shows the other messages of these frames.
+ * of the message, or of its compressed block. So it also shows the other messages of these frames, and only
+ * {@link #makeDisclosing} makes such a proof.
  *
  * @param streamId identifies the stream.
  * @param number   of the message.
@@ -61,10 +62,23 @@ public record MessageProof(UUID streamId, long number, long timeMs, ByteBuffer d
      * @param number    of the message.
      * @param kernels   of the calling thread.
      * @return the encoded proof.
-     * @throws StoreException if the message is damaged, not kept or too long for a proof, or no node has signed it.
+     * @throws StoreException if the message is damaged, not kept or too long for a proof, or no node has signed it. Also if the
+     *                        proof would contain other messages: see {@link #makeDisclosing}.
      * @throws IOException    if the disk fails.
      */
     public static byte[] make(final Path directory, final long number, final FrameKernels kernels) throws IOException {
+        return make(directory, number, kernels, false);
+    }
+
+    /** Does the same as {@link #make}, even if the proof contains other messages. Each reader of the proof can read them. */
+    public static byte[] makeDisclosing(final Path directory, final long number, final FrameKernels kernels)
+            throws IOException {
+        return make(directory, number, kernels, true);
+    }
+
+    private static byte[] make(
+            final Path directory, final long number, final FrameKernels kernels, final boolean isDisclosing)
+            throws IOException {
         try (JournalControl control = JournalControl.open(directory);
                 JournalReader reader = new JournalReader(directory, control, kernels);
                 MessageSearch search = new MessageSearch(directory, control, kernels)) {
@@ -87,10 +101,17 @@ public record MessageProof(UUID streamId, long number, long timeMs, ByteBuffer d
                 throw new StoreException(directory, "message " + number + " has just been deleted");
             }
             final byte[] proof = encode(number, chainHead, frames);
+            final int otherCount;
             try {
-                check(proof, kernels);
+                otherCount = open(proof, kernels).messageCount - 1;
             } catch (final IllegalArgumentException e) {
                 throw new StoreException(directory, "message " + number + " has no proof: " + e.getMessage());
+            }
+            if (otherCount > 0 && !isDisclosing) {
+                throw FrameProof.disclosure(
+                        directory,
+                        "the proof of message " + number + " contains whole frames, so it would disclose " + otherCount
+                                + (otherCount == 1 ? " other message" : " other messages"));
             }
             return proof;
         }
@@ -128,6 +149,10 @@ public record MessageProof(UUID streamId, long number, long timeMs, ByteBuffer d
      * @throws IllegalArgumentException if it proves nothing. The message is one line for the user.
      */
     public static MessageProof check(final byte[] bytes, final FrameKernels kernels) {
+        return open(bytes, kernels).proven;
+    }
+
+    private static Check open(final byte[] bytes, final FrameKernels kernels) {
         JvmFlags.require();
         FrameProof.require(
                 bytes.length > HEADER_LENGTH && bytes.length <= LENGTH_LIMIT, "the proof is cut off or too long");
@@ -150,7 +175,7 @@ public record MessageProof(UUID streamId, long number, long timeMs, ByteBuffer d
         FrameProof.require(
                 !input.hasRemaining() && (check.spansSegments || check.chainHead.equals(SegmentHeader.NO_HEAD)),
                 "the proof is damaged");
-        return check.proven;
+        return check;
     }
 
     /** Joins proven frames until the message is complete. */
@@ -171,6 +196,8 @@ public record MessageProof(UUID streamId, long number, long timeMs, ByteBuffer d
         private List<FrameProof.Signer> nodes;
         private boolean spansSegments;
         private MessageProof proven;
+        /** Messages that end in the frames. No other message has a part in them. */
+        private int messageCount;
 
         Check(final long number, final Digest chainHead, final int maxLength, final FrameKernels kernels) {
             this.number = number;
@@ -210,6 +237,7 @@ public record MessageProof(UUID streamId, long number, long timeMs, ByteBuffer d
             }
             decoder.decode(frame, receipt);
             delivery.end();
+            messageCount += MessageLayout.count(frame);
             FrameProof.require(
                     proven == null ? decoder.hasPartial() : proven.number() == number,
                     "its frames do not contain message " + number);

@@ -15,6 +15,7 @@ import io.venation.receipt.Suite;
 import io.venation.security.KeyDirectory;
 import io.venation.store.StoreException;
 import io.venation.transfer.Turns;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,12 +27,14 @@ import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class MessageProofTest {
     private static final UUID STREAM = new UUID(1, 2);
+    private static final int NO_BLOCKS = -1;
 
     @TempDir
     private Path folder;
@@ -93,7 +96,7 @@ final class MessageProofTest {
         final Path journal = history(1, lengths);
         for (int i = 0; i < lengths.length; i++) {
             final MessageProof proof =
-                    MessageProof.check(MessageProof.make(journal, i, Kernels.select()), Kernels.select());
+                    MessageProof.check(MessageProof.makeDisclosing(journal, i, Kernels.select()), Kernels.select());
             assertEquals(
                     List.of(STREAM, (long) i, ByteBuffer.wrap(data(1, lengths[i])), 1),
                     List.of(
@@ -106,6 +109,57 @@ final class MessageProofTest {
             assertTrue(assertThrows(StoreException.class, () -> MessageProof.make(journal, number, Kernels.select()))
                     .getMessage()
                     .contains("is not on disk"));
+        }
+    }
+
+    /** Writes and signs messages that share their frames. A writer would pack only those that arrive together. */
+    private Path batch(final int level, final int... lengths) throws Exception {
+        final Path directory = folder.resolve("batch-" + lengths.length);
+        try (MessageJournal journal = new MessageJournal(directory, false)) {
+            journal.level = level;
+            journal.batch(lengths);
+        }
+        sign(directory);
+        return directory;
+    }
+
+    private static void assertDiscloses(final String amount, final Executable proof) {
+        final String message = assertThrows(StoreException.class, proof).getMessage();
+        assertTrue(message.contains("would disclose " + amount + ". To allow that, add --disclose"), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {NO_BLOCKS, 1})
+    void shouldDiscloseOtherMessagesOnlyOnRequest(final int level) throws Exception {
+        final Path shared = batch(level, 5, 6, 7);
+        final long frame = lastFrame(shared);
+        assertDiscloses("2 other messages", () -> MessageProof.make(shared, 1, Kernels.select()));
+        assertDiscloses("3 messages", () -> FrameProof.make(shared, frame, Kernels.select()));
+        FrameProof.check(FrameProof.makeDisclosing(shared, frame, Kernels.select()), Kernels.select());
+
+        final Path alone = batch(level, 5);
+        MessageProof.check(MessageProof.make(alone, 0, Kernels.select()), Kernels.select());
+        FrameProof.check(FrameProof.make(alone, lastFrame(alone), Kernels.select()), Kernels.select());
+    }
+
+    @Test
+    void shouldCountTheEndOfALongMessage() throws Exception {
+        final Path journal = batch(NO_BLOCKS, 13_000, 7);
+        assertDiscloses("1 other message", () -> MessageProof.make(journal, 0, Kernels.select()));
+        assertDiscloses("1 other message", () -> MessageProof.make(journal, 1, Kernels.select()));
+    }
+
+    @Test
+    void shouldNotDiscloseTheStartOfABlock() throws Exception {
+        final Path journal = batch(1, 5, 30_000);
+        assertDiscloses(
+                "a part of a block, which can have many messages",
+                () -> FrameProof.make(journal, lastFrame(journal) - 1, Kernels.select()));
+    }
+
+    private static long lastFrame(final Path journal) throws IOException {
+        try (JournalControl control = JournalControl.open(journal)) {
+            return control.durable() - 1;
         }
     }
 

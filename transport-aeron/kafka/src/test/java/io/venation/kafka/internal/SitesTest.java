@@ -279,7 +279,7 @@ final class SitesTest {
     /** The site signs its frames a little later. */
     private static boolean isProven(final Path directory, final String value) throws IOException {
         try {
-            final byte[] proof = MessageProof.make(directory, 1, Kernels.select());
+            final byte[] proof = MessageProof.makeDisclosing(directory, 1, Kernels.select());
             assertEquals(
                     value,
                     StandardCharsets.UTF_8

@@ -222,7 +222,8 @@ public final class LinkTrial implements AutoCloseable {
         final long last = clients.acknowledgedCount() - 1L;
         final TriedSite site = sites.getFirst();
         retry("two sites have signed message " + last, () -> {
-            final MessageProof proof = MessageProof.check(MessageProof.make(site.journal, last, kernels), kernels);
+            final MessageProof proof =
+                    MessageProof.check(MessageProof.makeDisclosing(site.journal, last, kernels), kernels);
             final byte[] data = new byte[proof.data().remaining()];
             proof.data().get(data);
             if (!clients.isWritten(last, new UnsafeBuffer(data), 0, data.length)) {

@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
         description = "Write a proof that nodes had a message or a frame on disk.",
         footer = {
             "",
-            "The proof contains whole frames, with their other messages, and the signatures of the nodes."
-                    + " Anyone can check it offline with"
+            "The proof contains whole frames and the signatures of the nodes. If the frames have other messages too, the"
+                    + " command fails without --disclose. Anyone can check the proof offline with"
                     + " `venation inspect`. The source and its sinks sign if they use keys. With --json, the proof is"
                     + " in Base64.",
             "",
@@ -44,6 +44,20 @@ public final class LinkProveCommand extends StorageCommand {
     @Option(names = "--frame", description = "Prove the frame with this sequence, even in a stream of messages.")
     private boolean isFrame;
 
+    @Option(names = "--disclose", description = "Allow the proof to contain other messages. Its readers can read them.")
+    private boolean isDisclosing;
+
+    private byte[] prove() throws IOException {
+        if (isMessage()) {
+            return isDisclosing
+                    ? MessageProof.makeDisclosing(directory, number, kernels())
+                    : MessageProof.make(directory, number, kernels());
+        }
+        return isDisclosing
+                ? FrameProof.makeDisclosing(directory, number, kernels())
+                : FrameProof.make(directory, number, kernels());
+    }
+
     private boolean isMessage() throws IOException {
         try (JournalControl control = JournalControl.open(directory)) {
             return !isFrame && control.content() == StreamContent.MESSAGES;
@@ -56,9 +70,7 @@ public final class LinkProveCommand extends StorageCommand {
             throw new ParameterException(
                     spec().commandLine(), "The proof is binary. Write it to a file: append >proof to the command");
         }
-        final byte[] proof = isMessage()
-                ? MessageProof.make(directory, number, kernels())
-                : FrameProof.make(directory, number, kernels());
+        final byte[] proof = prove();
         if (json()) {
             console().line(Json.of(Map.of("proof", Base64.getEncoder().encodeToString(proof))));
         } else {
