@@ -45,6 +45,7 @@
   </sbe:message>
   <sbe:message name="Remove" id="9" description="from a user: excludes a node from the network for ever">
     <field name="node" id="1" type="Digest"/>
+    <field name="isForced" id="2" type="BooleanType" description="even if a named ledger or a shard needs the node"/>
   </sbe:message>
   <sbe:message name="Removed" id="10" description="answers a Remove"/>
   <sbe:message name="GetState" id="11" description="from a user: requests a state of the ledger that enough members have signed">

@@ -97,7 +97,7 @@ final class ConsoleDocumentsTest {
         assertEquals(0, run.exitCode(), run::toString);
         if (words.startsWith("node invite ")) {
             replacements.clear(); // the line contains addresses that other commands use too
-            replacements.put(output.strip(), run.out().strip());
+            replacements.put("join-line", Files.writeString(folder.resolve("join-line"), run.out()) + "");
         } else {
             assertEquals(withoutMeasurements(output), withoutMeasurements(run.out()));
         }

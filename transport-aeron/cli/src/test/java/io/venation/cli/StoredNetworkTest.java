@@ -95,7 +95,7 @@ final class StoredNetworkTest {
         final String at = ledger + " --dir ./b";
         assertEquals(colour + "\n", folder.await("ledger get colour --latest" + at));
         folder.await("ledger put shape round" + at);
-        assertEquals("round\n", folder.await("ledger get shape --latest --proof ./" + colour + at));
+        assertEquals("round\n", folder.await("ledger get shape --disclose --proof ./" + colour + at));
         folder.output("inspect ./" + colour);
     }
 

@@ -2,6 +2,7 @@ package io.venation.host;
 
 import io.venation.consensus.internal.ConsensusClusters;
 import io.venation.host.internal.ledger.HostedLedger;
+import io.venation.host.internal.ledger.NamedLedgers;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.Ledger;
@@ -9,6 +10,8 @@ import io.venation.ledger.LedgerState;
 import io.venation.ledger.Outcome;
 import io.venation.ledger.internal.LedgerNode;
 import io.venation.security.NodeId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -18,14 +21,17 @@ import org.agrona.DirectBuffer;
  * The main ledger of a network or a named one, as one of its nodes uses it. An Aeron Cluster orders the commands of each epoch. If the members do not trust
  * each other, {@link ConsensusClusters} does it instead.
  *
- * <p>Thread-safe. The outcomes arrive on the thread of the ledger. Do not call {@link #epoch} or {@link #state} on that thread,
- * or after {@link #close}: they wait for the thread. After {@link #close}, no more outcomes arrive.
+ * <p>Thread-safe. The outcomes arrive on the thread of the ledger. Do not call {@link #epoch}, {@link #state} or
+ * {@link #staleState} on that thread, or after {@link #close}: they wait for the thread. After {@link #close}, no more outcomes arrive.
  */
 public final class ClusterLedger implements Ledger, AutoCloseable {
     private final HostedLedger hosted;
+    /** Ends the locks of transactions. Null for the main ledger, which has none. */
+    private final NamedLedgers named;
 
-    ClusterLedger(final HostedLedger hosted) {
+    ClusterLedger(final HostedLedger hosted, final NamedLedgers named) {
         this.hosted = hosted;
+        this.named = named;
     }
 
     HostedLedger hosted() {
@@ -87,8 +93,22 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         return hosted.members().epoch();
     }
 
-    /** Returns the latest state that a majority has signed, or null. */
+    /**
+     * Returns the current state, which contains all commands and transactions that have an outcome. The members order an empty command for
+     * it. A named ledger also ends the locks of its transactions, and aborts the undecided ones. {@link Transactions#read} does not.
+     *
+     * @throws UncheckedIOException if a majority of the members does not answer within 20 s.
+     */
     public LedgerState state() {
+        try {
+            return (named == null ? hosted.latest() : named.latest(hosted, new byte[0], true)).state();
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+
+    /** Returns the latest signed state that this node knows, or null. This needs no other node, so the state can be out of date. */
+    public LedgerState staleState() {
         return hosted.states().state();
     }
 
@@ -109,7 +129,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
      * Opens the map of a state for the calling thread. The state machine must be an {@link io.venation.ledger.OrderedMap}, or that of
      * {@link NodeContext#ledger()}. This method and the map wait for the thread of the ledger, so do not use them on that thread.
      *
-     * @param state from {@link #state}, or from the receipt of a command. The state of a receipt contains that command.
+     * @param state from {@link #state} or {@link #staleState}, or from the receipt of a command. The state of a receipt contains that command.
      * @return the map. Read it at once, because the nodes free the frames of old states.
      * @throws io.venation.tree.TreeDamageException if no node has a frame of the state.
      */

@@ -55,7 +55,7 @@ final class DirectoryCheck {
         if (!hasOverlay && !hasJoinLine && directory.founding() != null && hasOtherNodes()) {
             // Alone, the node could find no other one, or admit removed ones.
             throw new IOException(directory.path().resolve(NodeFiles.OVERLAY) + DAMAGED
-                    + "Join again with a line from `venation node invite`: venation node start --join LINE");
+                    + "Join again with a line from `venation node invite`: venation node start --join FILE");
         }
         discardIfDamaged(NodeFiles.OVERLAY);
         checkEntry();

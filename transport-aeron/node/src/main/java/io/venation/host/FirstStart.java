@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 final class FirstStart {
     /** End of a message that begins with the directory of the node. */
     static final String NEW_KEY =
-            " has a new key, so the network does not know this node. Join again: venation node start --join LINE";
+            " has a new key, so the network does not know this node. Join again: venation node start --join FILE";
 
     /** Time to reach the member that has invited a new node. */
     private static final long JOIN_NS = TimeUnit.SECONDS.toNanos(30);

@@ -200,12 +200,24 @@ public final class NodeClient implements AutoCloseable {
      * Excludes a node from the network for ever.
      *
      * @param node id.
-     * @throws IOException if the node does not answer, does not allow it, or does not know the other node.
+     * @throws IOException if the node does not answer, does not allow it, or does not know the other node. Also if a ledger needs the
+     *                     other node for its majority, or if it is the last running holder of some frames.
      */
     public synchronized void remove(final NodeId node) throws IOException {
+        remove(node, BooleanType.F);
+    }
+
+    /** Does the same as {@link #remove}, even if a named ledger loses its majority, or the store loses frames. */
+    public synchronized void removeForced(final NodeId node) throws IOException {
+        remove(node, BooleanType.T);
+    }
+
+    private void remove(final NodeId node, final BooleanType isForced) throws IOException {
         final byte[] id = DigestCodec.encode(List.of(node.digest()));
-        connection.send((buffer, header) ->
-                new RemoveEncoder().wrapAndApplyHeader(buffer, 0, header).putNode(id, 0, id.length));
+        connection.send((buffer, header) -> new RemoveEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .putNode(id, 0, id.length)
+                .isForced(isForced));
         connection.answer(new RemovedDecoder(), RequestConnection.ANSWER_MS);
     }
 

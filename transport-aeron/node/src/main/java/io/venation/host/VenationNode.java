@@ -281,7 +281,7 @@ public final class VenationNode implements AutoCloseable {
             final LedgerResources shared = LedgerResources.launch(
                     peers, members, channels, () -> neighbours, errors, warnings, context.usesStore);
             ledger = HostedLedger.launch(shared, directory, founding, applications);
-            publicLedger = new ClusterLedger(ledger);
+            publicLedger = new ClusterLedger(ledger, null);
             if (context.choosesLedgerMembers) {
                 ledger.members().chooseMembers(members::zoneOf, members::isRemoved, context.ledgerTrust);
             }
@@ -507,8 +507,8 @@ public final class VenationNode implements AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<String> remove(final Digest node) {
-            return VenationNode.this.remove(node);
+        public CompletableFuture<String> remove(final Digest node, final boolean isForced) {
+            return VenationNode.this.remove(node, isForced);
         }
 
         @Override
@@ -548,20 +548,33 @@ public final class VenationNode implements AutoCloseable {
         return ledger != null && ledger.members().isProtected(node);
     }
 
-    /** Returns why a user cannot remove a node from the network, or null if the main ledger does not need the node. */
-    private String removalProblem(final Digest node) {
+    /** Returns why a user cannot remove a node from the network, or null. */
+    private String removalProblem(final Digest node, final boolean isForced) {
         if (isProtected(node)) {
             return "keeps a ledger whose members do not trust each other. Replace it there first: venation ledger members NODE…";
         }
-        // A named ledger does not count. Otherwise a hostile node could create one, and nobody could remove the node.
         if (ledger == null || !losesMajority(ledger.history().latest(), node)) {
-            return null;
+            return isForced ? null : lossWithout(node);
         }
         return "without this node, too few members of the ledger would remain. "
                 + (ledger.diagnosis().hasLiveQuorum()
                         ? "Replace the node first: venation ledger members NODE…"
                         : "If most of them are lost, run venation ledger recover. Otherwise start them, and replace the node"
                                 + " first: venation ledger members NODE…");
+    }
+
+    /** Returns what else needs a node, or null. A user can overrule this, because a hostile node could create a ledger for itself. */
+    private String lossWithout(final Digest node) {
+        final String force = ". To accept the loss, add --force";
+        if (store != null && store.isLastHolder(node, holder -> holder.equals(id) || members.isAlive(holder))) {
+            return "no other running node has some of its frames. Copy them first: venation node drain NODE" + force;
+        }
+        return ledgers()
+                .filter(each -> losesMajority(each.history().latest(), node))
+                .map(each -> "without this node, too few members of a named ledger would remain. Replace the node first:"
+                        + " venation ledger members NODE…" + each.arguments() + force)
+                .findFirst()
+                .orElse(null);
     }
 
     private boolean losesMajority(final Epoch epoch, final Digest removed) {
@@ -607,18 +620,18 @@ public final class VenationNode implements AutoCloseable {
      *
      * @return completes with null when the overlay has the removal on disk, or with the reason why this node refuses it.
      */
-    CompletableFuture<String> remove(final Digest node) {
-        return thread.start(result -> remove(node, result::complete));
+    CompletableFuture<String> remove(final Digest node, final boolean isForced) {
+        return thread.start(result -> remove(node, isForced, result::complete));
     }
 
-    private void remove(final Digest node, final Consumer<String> then) {
+    private void remove(final Digest node, final boolean isForced, final Consumer<String> then) {
         final boolean isMember =
                 overlay.members().stream().anyMatch(member -> member.node().equals(node));
         final TrustedNode listed = directory.keys().trustedOrNone().find(NodeId.of(node));
         final boolean isInvited = listed != null && listed.allows(Permission.Kind.MEMBER, "");
         final String problem = node.equals(id) || !isMember && !isInvited && store == null
                 ? "is not another node of the network. List them: venation node status"
-                : removalProblem(node);
+                : removalProblem(node, isForced);
         if (problem != null) {
             then.accept(problem);
             return;
@@ -739,7 +752,7 @@ public final class VenationNode implements AutoCloseable {
         final HostedLedger found = namedLedgers().find(name);
         // after a recovery of the main ledger, the name can belong to another ledger
         return publicNamed.compute(
-                name, (_, known) -> known != null && known.hosted() == found ? known : new ClusterLedger(found));
+                name, (_, known) -> known != null && known.hosted() == found ? known : new ClusterLedger(found, named));
     }
 
     /**
@@ -812,21 +825,27 @@ public final class VenationNode implements AutoCloseable {
     }
 
     /**
-     * Finds a snapshot in the network's store. If the copy of the ledger at this node has the name, this needs no other node, and the result
-     * can be about a second old. It is older if this node is cut off, or sends many provisional writes. Any thread, but not in a
-     * callback of this node or its ledger.
+     * Finds the snapshot that has a name in the network's store now. Any thread, but not in a callback of this node or its ledger.
      *
      * @param name of the snapshot.
      * @return its digest, or null if there is none.
-     * @throws IOException if the copy lacks the name, and the ledger does not answer.
+     * @throws IOException if the ledger does not answer.
      */
     public Digest snapshot(final String name) throws IOException {
-        final NetworkStore network = requireStore();
+        return SnapshotNames.snapshot(requireStore().ledger()::get, name);
+    }
+
+    /**
+     * Does the same without other nodes, if the copy of the ledger at this node has the name. The result can be about a second old. It is
+     * older if this node is cut off, or sends many provisional writes.
+     */
+    public Digest staleSnapshot(final String name) throws IOException {
+        requireStore();
         final LedgerState state = ledger.states().localState();
         final Digest known = state == null
                 ? null
                 : SnapshotNames.snapshot(new CertifiedMap(state, ledger.states()::frame)::get, name);
-        return known == null ? SnapshotNames.snapshot(network.ledger()::get, name) : known;
+        return known == null ? snapshot(name) : known;
     }
 
     NetworkStore requireStore() {

@@ -95,7 +95,7 @@ final class DirectoryCheckTest {
         Files.write(folder.resolve("a/keys/trusted"), new byte[400]);
         assertHalt("a", "keys/trusted", "Save the file as UTF-8");
         Files.writeString(folder.resolve("a/keys/trusted"), "damaged\n");
-        assertHalt("a", "overlay", "--join LINE");
+        assertHalt("a", "overlay", "--join FILE");
     }
 
     @Test
@@ -117,9 +117,9 @@ final class DirectoryCheckTest {
             final Invitation invitation = first.invite(TimeUnit.HOURS.toMillis(1));
             launch("b", invitation).close();
             Files.delete(folder.resolve("b/overlay"));
-            assertHalt("b", "overlay", "--join LINE");
+            assertHalt("b", "overlay", "--join FILE");
             Files.writeString(folder.resolve("b/overlay"), "damaged");
-            assertHalt("b", "overlay", "--join LINE");
+            assertHalt("b", "overlay", "--join FILE");
             final List<Member> members;
             try (VenationNode second = launch("b", invitation)) {
                 members = awaitTwoMembers(second);

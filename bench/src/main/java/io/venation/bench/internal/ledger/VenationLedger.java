@@ -187,7 +187,7 @@ final class VenationLedger implements MeasuredLedger {
 
     /** Returns the epoch of the latest state that this node knows, or 0. */
     long epoch() {
-        final LedgerState state = node.ledger().state();
+        final LedgerState state = node.ledger().staleState();
         return state == null ? 0 : state.epoch();
     }
 

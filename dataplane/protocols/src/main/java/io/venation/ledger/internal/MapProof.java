@@ -9,18 +9,23 @@ import io.venation.ledger.StateProof;
 import io.venation.receipt.Digest;
 import io.venation.tree.TreeDamageException;
 import io.venation.tree.internal.TreeNodeLayout;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Proves the value of a key in the {@link OrderedMap} of a ledger, or that the map does not contain the key. Anyone can check it
- * offline: it contains the frames from the root of a certified state to the key.
+ * offline: it contains the frames from the root of a certified state to the key. So it also shows the other entries of these
+ * frames. Check {@link #otherKeyCount} before you pass it on.
  *
  * @param state  that is certified.
  * @param key    to look up.
@@ -75,6 +80,22 @@ public record MapProof(StateProof state, byte[] key, byte[] value, List<byte[]> 
             length--;
         }
         return Arrays.copyOf(frame, length);
+    }
+
+    /** Returns the number of other keys of the map that the proof shows. It shows the values of those in the leaf too. */
+    public int otherKeyCount() {
+        final Set<ByteBuffer> keys = new HashSet<>();
+        final int statePathLength = frames.getFirst()[TreeNodeLayout.LEVEL_OFFSET] + 1;
+        for (final byte[] frame : frames.subList(statePathLength, frames.size())) {
+            final ByteBuffer node =
+                    ByteBuffer.wrap(Arrays.copyOf(frame, LatticeFrame.LENGTH)).order(ByteOrder.LITTLE_ENDIAN);
+            for (int i = 0; i < node.getChar(TreeNodeLayout.COUNT_OFFSET); i++) {
+                final int entry = node.getChar(TreeNodeLayout.boundOffset(i));
+                keys.add(node.slice(entry + 1, Byte.toUnsignedInt(node.get(entry))));
+            }
+        }
+        keys.remove(ByteBuffer.wrap(key));
+        return keys.size();
     }
 
     /** Returns the contents of a file with the proof. */

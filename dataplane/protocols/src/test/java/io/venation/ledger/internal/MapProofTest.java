@@ -1,5 +1,6 @@
 package io.venation.ledger.internal;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -28,6 +29,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class MapProofTest {
     private final TestMember member = TestMember.founder();
@@ -81,6 +84,21 @@ final class MapProofTest {
         assertEquals(member.history().network(), found.state().check().network());
         assertNull(MapProof.check(MapProof.of(state, key(9_999), this::frame).toBytes())
                 .value());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 2_000})
+    void shouldCountTheOtherKeysThatItShows(final int count) {
+        final StateProof state = state(count);
+        for (final int number : List.of(0, 9_999)) {
+            final MapProof proof = MapProof.of(state, key(number), this::frame);
+            final String text = new String(proof.toBytes(), ISO_8859_1);
+            assertEquals(
+                    IntStream.range(0, count)
+                            .filter(i -> i != number && text.contains(new String(key(i), UTF_8)))
+                            .count(),
+                    proof.otherKeyCount());
+        }
     }
 
     @Test

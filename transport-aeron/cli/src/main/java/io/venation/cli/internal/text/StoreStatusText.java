@@ -148,7 +148,7 @@ final class StoreStatusText {
         if (store.nodeCount() < store.map().copies()) {
             warnings.add("only " + store.nodeCount() + (store.nodeCount() == 1 ? " node stores" : " nodes store")
                     + " frames. For " + store.map().copies()
-                    + " copies, start others: venation node start --store --join LINE");
+                    + " copies, start others: venation node start --store --join FILE");
         }
         for (final Member member : status.members()) {
             final DiskUsage disk = store.disks().get(member.node());

@@ -48,6 +48,6 @@ record Remedy(Action action, Path file) {
         if (line.contains("venation keys rotate")) {
             return new Remedy(Action.NEW_KEY, file);
         }
-        return line.contains("--join LINE") ? new Remedy(Action.JOIN, file) : null;
+        return line.contains("--join FILE") ? new Remedy(Action.JOIN, file) : null;
     }
 }

@@ -105,8 +105,8 @@ final class MonitoringTest {
         start("source", "link", "source", path("a"), "--listen", source);
         awaitStarts();
         start("sink", "link", "sink", source, path("b"), "--name", SINK);
-        final String invitation =
-                run("", "node", "invite", "--dir", path("node")).strip();
+        final String invitation = path("join-line");
+        Files.writeString(Path.of(invitation), run("", "node", "invite", "--dir", path("node")));
         start(
                 "follower",
                 "node",

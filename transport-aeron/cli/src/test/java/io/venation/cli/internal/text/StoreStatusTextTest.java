@@ -136,7 +136,7 @@ final class StoreStatusTextTest {
                 "1 shard cannot be read, because all its nodes are gone. Start them again",
                 "2 shards cannot store files, because most of their nodes are gone. Start them again, or exclude lost ones"
                         + " for ever: venation node remove NODE",
-                "only 2 nodes store frames. For 3 copies, start others: venation node start --store --join LINE",
+                "only 2 nodes store frames. For 3 copies, start others: venation node start --store --join FILE",
                 "the disk of 10.0.0.1:40920 has only 49 bytes left. Add a node, or free space: venation store rm, then"
                         + " venation store sweep",
                 "2 shards can have lost frames, the last at 1970-01-01T00:00:01Z, because most of their nodes were lost."

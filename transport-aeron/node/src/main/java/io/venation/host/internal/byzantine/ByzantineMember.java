@@ -73,7 +73,7 @@ public final class ByzantineMember implements AutoCloseable {
         if (consensusState == null && directory.hasVoted(ledger)) {
             throw new IOException(directory.stateFile(CONSENSUS)
                     + ": is missing or empty, so this node has lost its votes, and could contradict them. Give it a new key: venation keys rotate"
-                    + directory.keys().option() + ". Then join again: venation node start --join LINE");
+                    + directory.keys().option() + ". Then join again: venation node start --join FILE");
         }
         return consensusState;
     }

@@ -18,6 +18,9 @@ public final class LedgerTimeouts {
     /** Part of the failure after a timeout. Clients of all versions recognise an unknown outcome by it. */
     public static final String LATE_EFFECT = "A command can still take effect later. ";
 
+    /** Part of the failure if a ledger has no majority. */
+    public static final String NO_ANSWER = "the ledger does not answer";
+
     private LedgerTimeouts() {}
 
     /**
@@ -36,7 +39,7 @@ public final class LedgerTimeouts {
             return result.get(LEDGER_MS, TimeUnit.MILLISECONDS);
         } catch (final TimeoutException e) {
             throw new IOException(
-                    "the ledger does not answer, because too few of its members run, or they cannot reach each other. "
+                    NO_ANSWER + ", because too few of its members run, or they cannot reach each other. "
                             + remedy.get(),
                     e);
         } catch (final ExecutionException e) {

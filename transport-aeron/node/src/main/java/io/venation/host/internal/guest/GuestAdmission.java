@@ -5,6 +5,7 @@ import io.venation.guest.internal.ProofOfWork;
 import io.venation.hashing.Kernels;
 import io.venation.host.internal.connection.AnswerSender;
 import io.venation.host.internal.connection.DigestCodec;
+import io.venation.host.internal.connection.LedgerTimeouts;
 import io.venation.host.internal.connection.ProvisionalRequests;
 import io.venation.host.internal.connection.RequestCodec;
 import io.venation.host.internal.ledger.HostedLedger;
@@ -16,6 +17,7 @@ import io.venation.host.internal.store.GuestCopies;
 import io.venation.host.internal.store.NetworkStore;
 import io.venation.host.internal.store.StoreAccess;
 import io.venation.internal.codec.node.AdmittedEncoder;
+import io.venation.internal.codec.node.BooleanType;
 import io.venation.internal.codec.node.FrameListEncoder;
 import io.venation.internal.codec.node.FramesReadDecoder;
 import io.venation.internal.codec.node.GetFrameDecoder;
@@ -57,8 +59,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Admits strangers to a public network as guests of this node, and answers their requests. A guest may read the ledger and the store, and
- * nothing else. The thread of its connection does the work, and reads the next request afterwards. So guests occupy little memory. They
- * get only states of the ledger that this node has, because a newer one would need a command. Thread-safe.
+ * nothing else. The thread of its connection does the work, and reads the next request afterwards. So guests occupy little memory.
+ * Thread-safe.
  */
 public final class GuestAdmission implements GuestCopies {
     /** Most processes of a guest that are connected at the same time. */
@@ -94,6 +96,7 @@ public final class GuestAdmission implements GuestCopies {
     private final Set<Digest> requested = ConcurrentHashMap.newKeySet();
 
     private final GuestShare share = new GuestShare();
+    private final GuestStates states;
     /** Changes the ledger, so that it has a beacon for this day. */
     private CompletableFuture<Outcome> change = CompletableFuture.completedFuture(null);
 
@@ -111,6 +114,7 @@ public final class GuestAdmission implements GuestCopies {
             final int zeroBits) {
         this.network = network;
         this.ledger = ledger;
+        states = new GuestStates(ledger);
         this.store = store;
         this.thread = thread;
         this.clock = clock;
@@ -173,7 +177,7 @@ public final class GuestAdmission implements GuestCopies {
                 }
                 try {
                     return isGuest(from)
-                            && !(isForLedger(header) && isUser(node)) // it needs the latest state
+                            && !(isForLedger(header) && isUser(node)) // it need not wait for other guests
                             && answerGuest(node, output, message, length, header);
                 } catch (final CompletionException e) {
                     throw new IOException("the node is closed", e);
@@ -208,7 +212,8 @@ public final class GuestAdmission implements GuestCopies {
             throws IOException {
         final NodeId from = node.id();
         switch (header.templateId()) {
-            case GetStateDecoder.TEMPLATE_ID -> sendState(from.digest(), output);
+            case GetStateDecoder.TEMPLATE_ID ->
+                sendState(from.digest(), output, new GetStateDecoder().wrapAndApplyHeader(message, 0, header));
             case GetProvisionalDecoder.TEMPLATE_ID -> { // `ledger get` and `ledger scan` ask for these first
                 if (node.allows(Permission.Kind.OPERATE, "")) {
                     return false;
@@ -345,10 +350,15 @@ public final class GuestAdmission implements GuestCopies {
         }
     }
 
-    private void sendState(final Digest guest, final MessageOutput output) throws IOException {
-        final StateProof proof = share.run(guest, ledger.states()::proof);
+    private void sendState(final Digest guest, final MessageOutput output, final GetStateDecoder request)
+            throws IOException {
+        final boolean isLatest = request.isLatest() == BooleanType.T;
+        final StateProof proof =
+                isLatest ? share.count(guest, states::current) : share.run(guest, ledger.states()::proof);
         if (proof == null) {
-            AnswerSender.fail(output, "the node has not read the ledger yet. Try again");
+            AnswerSender.fail(
+                    output,
+                    (isLatest ? LedgerTimeouts.NO_ANSWER : "the node has not read the ledger yet") + ". Try again");
         } else {
             AnswerSender.sendInParts(output, proof.toBytes());
         }

@@ -220,7 +220,7 @@ public final class NamedLedgers implements AutoCloseable {
             ledger.await(ended);
         } catch (final IOException e) {
             throw new IOException(
-                    "a transaction has locked the key, and the ledger that decides it does not answer. Start its members, or read an older value: omit --latest",
+                    "a transaction has locked the key, and the ledger that decides it does not answer. Start its members, or read an older value: add --stale",
                     e);
         }
         return ledger.latest();

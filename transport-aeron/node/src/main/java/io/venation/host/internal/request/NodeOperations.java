@@ -22,7 +22,7 @@ public interface NodeOperations {
     CompletableFuture<NodeClient.Delivery> broadcast(byte[] data, long deadlineMs);
 
     /** Removes another node from the network. The result is null, or the reason why this node refuses it. */
-    CompletableFuture<String> remove(Digest node);
+    CompletableFuture<String> remove(Digest node, boolean isForced);
 
     /** Returns the main ledger, or null if the node has none. Waits while it starts. */
     HostedLedger startedLedger() throws IOException;

@@ -11,6 +11,7 @@ import io.venation.host.internal.connection.RequestCodec;
 import io.venation.host.internal.ledger.HostedLedger;
 import io.venation.host.internal.runtime.Founding;
 import io.venation.host.internal.runtime.NodeFiles;
+import io.venation.internal.codec.node.BooleanType;
 import io.venation.internal.codec.node.CreateLedgerDecoder;
 import io.venation.internal.codec.node.FailureDecoder;
 import io.venation.internal.codec.node.ForLedgerDecoder;
@@ -172,7 +173,8 @@ public final class Requests {
             case RemoveDecoder.TEMPLATE_ID -> {
                 final RemoveDecoder request = new RemoveDecoder().wrapAndApplyHeader(message, 0, header);
                 final Digest removed = DigestCodec.digest(request::getNode);
-                yield Waiting.onOtherThread(() -> remove(output, removed));
+                final boolean isForced = request.isForced() == BooleanType.T;
+                yield Waiting.onOtherThread(() -> remove(output, removed, isForced));
             }
             case GetStateDecoder.TEMPLATE_ID,
                     GetFrameDecoder.TEMPLATE_ID,
@@ -223,8 +225,8 @@ public final class Requests {
                         .putCertificate(certificate, 0, certificate.length));
     }
 
-    private void remove(final MessageOutput output, final Digest removed) {
-        final String problem = node.remove(removed).join();
+    private void remove(final MessageOutput output, final Digest removed, final boolean isForced) {
+        final String problem = node.remove(removed, isForced).join();
         if (problem == null) {
             AnswerSender.send(output, (buffer, header) -> new RemovedEncoder().wrapAndApplyHeader(buffer, 0, header));
         } else {

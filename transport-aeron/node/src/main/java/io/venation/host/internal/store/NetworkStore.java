@@ -114,7 +114,9 @@ public final class NetworkStore implements FrameHost, StoreAccess {
     private StoreNode node;
     private UsageMeter meter;
     private HolderPlan plan;
-    private ShardMap plannedMap;
+    /** Other threads read it. */
+    private volatile ShardMap plannedMap;
+
     private long plannedNs = System.nanoTime() - PLAN_NS;
     private LedgerState read;
     /** Height of the ledger after the start of this node. */
@@ -314,6 +316,15 @@ public final class NetworkStore implements FrameHost, StoreAccess {
     }
 
     // ---- status
+
+    /** Returns whether a node was the only running holder of a shard at the last plan. Any thread. */
+    public boolean isLastHolder(final Digest holder, final Predicate<Digest> isRunning) {
+        final ShardMap map = plannedMap;
+        return map != null
+                && map.shards().stream()
+                .anyMatch(shard ->
+                        shard.holders().stream().filter(isRunning).toList().equals(List.of(holder)));
+    }
 
     /** Returns what this node and the others know about the store. Any thread. */
     public CompletableFuture<StoreStatus> status() {

@@ -181,6 +181,11 @@ final class GuestTest {
             assertEquals(first.network(), proof.certificate().statement().network());
             assertArrayEquals(VALUE, new CertifiedMap(proof.state(), client::frame).get(KEY));
             assertEquals(Map.of(), client.provisional().values());
+            final byte[] other = {9}; // without a receipt, no signed state has it yet
+            NodeParts.ledger(first)
+                    .submit(new UnsafeBuffer(OrderedMap.put(other, VALUE)), false)
+                    .join();
+            assertArrayEquals(VALUE, new CertifiedMap(client.state(true).state(), client::frame).get(other));
         }
     }
 
@@ -201,7 +206,7 @@ final class GuestTest {
         }
     }
 
-    /** Others read states that can be a second old. A user that writes needs the latest one. */
+    /** A guest with permissions of its own is an ordinary user. */
     private void assertReadsTheLatestState(final VenationNode first, final VenationNode guest) throws IOException {
         final List<Permission> permissions = List.of(new Permission(Permission.Kind.STORE_WRITE, ""));
         directory("public")

@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
             "",
             "Examples:",
             "  venation ledger put colour green",
-            "  venation ledger get colour --proof colour.proof",
+            "  venation ledger get colour --proof colour.proof --disclose",
             "  venation ledger members",
             "  venation ledger create paris 10.0.0.1:40920 10.0.0.2:40920 10.0.0.3:40920",
             "  venation ledger put account/7 100 --ledger paris"

@@ -93,7 +93,7 @@ public final class LedgerConflictsCommand implements Callable<Integer> {
         }
         if (LedgerText.submit(client, command).outcome().result()[0] != OrderedMap.DONE) {
             throw new CommandFailure(RawText.decode(key) + ": has just changed, so the conflict stays. Read the key:"
-                    + " venation ledger get " + RawText.decode(key) + " --latest" + node.arguments());
+                    + " venation ledger get " + RawText.decode(key) + node.arguments());
         }
         LedgerText.submit(client, OrderedMap.delete(conflict.entryKey()));
         print(conflict, null);

@@ -17,23 +17,26 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Implements {@code venation ledger get}. */
 @Command(
         name = "get",
-        description = "Print a value of the ledger, after checking the signatures of its members.",
+        description = "Print the current value of a key in the ledger, after checking the signatures of its members.",
         footer = {
             "",
-            "The value is usually about a second old. With --latest, it contains all changes that have succeeded before.",
+            "The value contains all changes that have succeeded before. Without a majority of the members, the command fails after 20 s.",
             "",
-            "Without --latest and --proof, a provisional value can be printed, and is marked: see venation ledger put --help",
+            "If the node has a provisional value, the command waits for its merge. With --stale and without --proof, it prints"
+                    + " that value, and marks it: see venation ledger put --help",
             "",
-            "Anyone can check the proof offline: venation inspect FILE",
+            "A proof contains whole frames. If they have other entries too, the command fails without --disclose. Anyone can"
+                    + " check the proof offline: venation inspect FILE",
             "",
             "Example:",
-            "  venation ledger get colour --proof colour.proof"
+            "  venation ledger get colour --proof colour.proof --disclose"
         })
 public final class LedgerGetCommand implements Callable<Integer> {
     @Spec
@@ -51,23 +54,29 @@ public final class LedgerGetCommand implements Callable<Integer> {
             description = "Write a proof of the value to FILE, or a proof that the ledger does not contain KEY.")
     private Path proof;
 
-    @Option(names = "--latest", description = "Read after all earlier changes. A majority of the members must run.")
-    private boolean latest;
+    @Option(names = "--disclose", description = "Allow the proof to contain other entries. Its readers can read them.")
+    private boolean isDisclosing;
+
+    @Mixin
+    private EntriesOption entries;
 
     @Option(names = "--json", description = "Print JSON instead of text.")
     private boolean json;
 
     @Override
     public Integer call() throws IOException {
+        if (isDisclosing && proof == null) {
+            throw new ParameterException(spec.commandLine(), "--disclose: add --proof FILE");
+        }
         final byte[] keyBytes = LedgerText.key(spec, key);
         final MapProof found;
         final NavigableMap<byte[], byte[]> provisional;
         try (NodeClient client = node.connect()) {
-            // Read the provisional writes first, because a merge moves them into the state.
-            provisional = LedgerText.provisional(client, !latest && proof == null, keyBytes);
-            found = MapProof.of(latest ? client.latest(keyBytes, false) : client.state(false), keyBytes, client::frame);
+            final EntriesOption.Entries read = entries.read(client, keyBytes, false);
+            provisional = read.provisional();
+            found = MapProof.of(read.state(), keyBytes, client::frame);
             if (proof != null) {
-                Files.write(proof, node.prove(client, found));
+                Files.write(proof, node.prove(client, found, isDisclosing));
             }
         }
         final Console console = Console.of(spec);
@@ -76,7 +85,7 @@ public final class LedgerGetCommand implements Callable<Integer> {
                     .forEach(recovery -> console.error("the ledger was " + ProofPrinter.describe(recovery)));
         }
         final long height = found.state().state().height();
-        final boolean isProvisional = provisional.containsKey(keyBytes);
+        final boolean isProvisional = proof == null && provisional.containsKey(keyBytes);
         final byte[] bytes = isProvisional ? provisional.get(keyBytes) : found.value();
         final String value = bytes == null ? null : RawText.decode(bytes);
         if (json) {
@@ -86,7 +95,7 @@ public final class LedgerGetCommand implements Callable<Integer> {
         }
         if (isProvisional && value == null) {
             throw new CommandFailure(
-                    key + ": a provisional write has deleted this key. Read the value in the ledger: add --latest");
+                    key + ": a provisional write has deleted this key. Read the value in the ledger: omit --stale");
         }
         if (value == null) {
             throw new CommandFailure(key + ": the ledger does not contain this key at height " + height

@@ -6,6 +6,7 @@ import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.text.Json;
 import io.venation.host.NodeClient;
 import io.venation.host.VenationNode;
+import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.internal.LedgerDefinition;
 import io.venation.receipt.Digest;
 import java.io.IOException;
@@ -36,6 +37,9 @@ public final class LedgerListCommand implements Callable<Integer> {
     @Mixin
     private RunningNodeOption node;
 
+    @Mixin
+    private StaleOption stale;
+
     @Option(names = "--json", description = "Print each ledger as JSON.")
     private boolean json;
 
@@ -43,7 +47,7 @@ public final class LedgerListCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         final List<LedgerDefinition> all;
         try (NodeClient client = node.connect()) {
-            all = client.ledgers(false);
+            all = LedgerDefinition.all(new CertifiedMap(stale.state(client).state(), client::frame));
         }
         final Console console = Console.of(spec);
         if (!json && all.isEmpty()) {

@@ -73,6 +73,9 @@ public final class LedgerMembersCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "With --approve: do not ask for confirmation.")
     private boolean yes;
 
+    @Mixin
+    private StaleOption stale;
+
     @Option(names = "--json", description = "Print JSON instead of text.")
     private boolean json;
 
@@ -92,13 +95,18 @@ public final class LedgerMembersCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), next.size() + " nodes: at most " + Epoch.MEMBER_LIMIT + " can keep the ledger");
         }
+        final boolean isChange = approve || !next.isEmpty();
+        if (isChange && stale.isStale()) {
+            throw new ParameterException(spec.commandLine(), "--stale: only lists the members. Omit it for a change");
+        }
         final StateProof proof;
         final NodeReport status;
         final int missingCount;
         try (NodeClient client = node.connect()) {
             status = NodeReport.of(client);
             missingCount = approve ? approve(client, status) : next.isEmpty() ? 0 : replaceMembers(client, status);
-            proof = client.state(false); // the members of a later epoch may not have the state yet
+            // After a change, this node has a state of the members that have resulted from it.
+            proof = isChange ? client.state(false) : stale.state(client);
         }
         print(proof, status);
         if (missingCount > 0) {
@@ -141,10 +149,9 @@ public final class LedgerMembersCommand implements Callable<Integer> {
     }
 
     private int replaceMembers(final NodeClient client, final NodeReport status) throws IOException {
-        final Epoch.Trust nextTrust =
-                trust == null ? signers(client.state(false)).trust() : trust;
+        final Epoch present = signers(client.state(true)); // an old state could have another trust
+        final Epoch.Trust nextTrust = trust == null ? present.trust() : trust;
         final List<NodeId> named = find(next, nextTrust, status);
-        final Epoch present = signers(client.state(false));
         final List<NodeId> own = present.members().stream().map(NodeId::of).toList();
         final List<NodeId> members;
         // A signature covers the order of the members, so all users must choose the same order.

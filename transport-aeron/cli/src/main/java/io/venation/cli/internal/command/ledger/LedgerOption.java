@@ -43,15 +43,28 @@ final class LedgerOption extends RunningNodeOption {
         return name == null ? "" : " --ledger " + name;
     }
 
-    /** Returns the contents of a file that proves a value to anyone who knows the id of the network. */
-    byte[] prove(final NodeClient client, final MapProof value) throws IOException {
-        if (name == null) {
-            return value.toBytes();
+    /**
+     * Returns the contents of a file that proves a value to anyone who knows the id of the network.
+     *
+     * @param isDisclosing whether the proof may show other entries.
+     */
+    byte[] prove(final NodeClient client, final MapProof value, final boolean isDisclosing) throws IOException {
+        final NamedProof named = name == null ? null : withDefinition(client, value);
+        final int otherCount =
+                value.otherKeyCount() + (named == null ? 0 : named.definition().otherKeyCount());
+        if (otherCount > 0 && !isDisclosing) {
+            throw new CommandFailure("the proof contains whole frames, so it would disclose " + otherCount
+                    + (otherCount == 1 ? " other entry" : " other entries")
+                    + (named == null ? "" : " of this ledger and the main one") + ". To allow that, add --disclose");
         }
+        return named == null ? value.toBytes() : named.toBytes();
+    }
+
+    /** A definition never changes, so an old state of the main ledger is enough. */
+    private NamedProof withDefinition(final NodeClient client, final MapProof value) throws IOException {
         client.selectLedger(null);
         try {
-            return new NamedProof(MapProof.of(client.state(false), LedgerDefinition.key(name), client::frame), value)
-                    .toBytes();
+            return new NamedProof(MapProof.of(client.state(false), LedgerDefinition.key(name), client::frame), value);
         } catch (final IllegalArgumentException e) {
             throw new CommandFailure(
                     name

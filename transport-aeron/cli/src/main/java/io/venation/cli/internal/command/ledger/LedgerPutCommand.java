@@ -85,7 +85,7 @@ public final class LedgerPutCommand implements Callable<Integer> {
         if (!LedgerText.submit(spec, node, json, command)) {
             throw new CommandFailure(key + ": "
                     + (condition.isAbsent ? "has a value already" : "does not have the value " + condition.expected)
-                    + ", so nothing has changed. Read it: venation ledger get " + key + " --latest" + node.arguments());
+                    + ", so nothing has changed. Read it: venation ledger get " + key + node.arguments());
         }
         return VenationMain.EXIT_OK;
     }

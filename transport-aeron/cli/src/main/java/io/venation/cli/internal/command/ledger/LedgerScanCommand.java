@@ -7,7 +7,6 @@ import io.venation.cli.internal.text.Json;
 import io.venation.host.NodeClient;
 import io.venation.ledger.CertifiedMap;
 import java.io.IOException;
-import java.util.NavigableMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,10 +21,11 @@ import picocli.CommandLine.Spec;
         description = "Print the entries of the ledger whose keys begin with a prefix.",
         footer = {
             "",
-            "All entries are from the same state. They are sorted by the bytes of their keys. The state is usually about a second old. With"
-                    + " --latest, it contains all changes that have succeeded before.",
+            "All entries are from the same state. They are sorted by the bytes of their keys. The state contains all changes that have"
+                    + " succeeded before. Without a majority of the members, the command fails after 20 s.",
             "",
-            "Without --latest, provisional values are included, and marked: see venation ledger put --help",
+            "If the node has provisional values, the command waits for their merge. With --stale, it prints and marks them:"
+                    + " see venation ledger put --help",
             "",
             "Example:",
             "  venation ledger scan services/"
@@ -40,8 +40,8 @@ public final class LedgerScanCommand implements Callable<Integer> {
     @Parameters(paramLabel = "PREFIX", description = "Start of the keys; '' for all entries.")
     private String prefix;
 
-    @Option(names = "--latest", description = "Read after all earlier changes. A majority of the members must run.")
-    private boolean latest;
+    @Mixin
+    private EntriesOption entries;
 
     @Option(names = "--json", description = "Print each entry as JSON.")
     private boolean json;
@@ -51,13 +51,10 @@ public final class LedgerScanCommand implements Callable<Integer> {
         final Console console = Console.of(spec);
         final byte[] start = LedgerText.key(spec, prefix);
         try (NodeClient client = node.connect()) {
-            // Read the provisional writes first, because a merge moves them into the state.
-            final NavigableMap<byte[], byte[]> provisional = LedgerText.provisional(client, !latest, start);
-            final CertifiedMap map = new CertifiedMap(
-                    (latest ? client.latest(start, true) : client.state(false)).state(), client::frame);
+            final EntriesOption.Entries read = entries.read(client, start, true);
             LedgerText.scan(
-                    map,
-                    provisional,
+                    new CertifiedMap(read.state().state(), client::frame),
+                    read.provisional(),
                     start,
                     (key, value, isProvisional) -> print(console, key, RawText.decode(value), isProvisional));
         }

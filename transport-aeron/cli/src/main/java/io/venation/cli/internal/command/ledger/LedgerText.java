@@ -60,16 +60,6 @@ public final class LedgerText {
         });
     }
 
-    /**
-     * Returns the provisional values of a node.
-     *
-     * @param isIncluded otherwise, returns none.
-     */
-    static NavigableMap<byte[], byte[]> provisional(
-            final NodeClient client, final boolean isIncluded, final byte... prefix) throws IOException {
-        return isIncluded ? client.provisional(prefix).values() : new TreeMap<>(Arrays::compareUnsigned);
-    }
-
     /** Does the same with the provisional values of a node, which replace those of the map. */
     static void scan(
             final CertifiedMap map,

@@ -121,7 +121,7 @@ public final class NodeDrainCommand implements Callable<Integer> {
         if (others.size() < copies) {
             throw new CommandFailure(drained + ": must keep its frames, because they need " + copies
                     + " other nodes, and only " + others.size()
-                    + " run. Start another one: venation node start --store --join LINE");
+                    + " run. Start another one: venation node start --store --join FILE");
         }
         final long room = others.stream()
                 .mapToLong(capacity -> Math.min(bytes, capacity / 10 * 9))

@@ -4,6 +4,7 @@ import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.DurationText;
 import io.venation.cli.internal.option.NodeOption;
 import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.text.Json;
 import io.venation.host.Invitation;
 import java.io.IOException;
@@ -22,10 +23,12 @@ import picocli.CommandLine.Spec;
         description = "Print the line with which new nodes join the network of this node.",
         footer = {
             "",
-            "The line contains a secret. Until it expires, it lets any machine join the network. Pass it to"
-                    + " `venation node start --join -` on the new machine.",
+            "The line contains a secret. Until it expires, it lets any machine join the network. On the new machine, pass"
+                    + " it to `venation node start` in a file that only you can read (--join FILE), or on standard input"
+                    + " (--join -). To revoke all lines of this node, delete its file keys/invitations.",
             "",
-            "Example:",
+            "Examples:",
+            "  (umask 077; venation node invite >join-line)",
             "  venation node invite --for 1h | ssh b venation node start --listen b:40920 --join -"
         })
 public final class NodeInviteCommand implements Callable<Integer> {
@@ -50,6 +53,10 @@ public final class NodeInviteCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         final Invitation invitation = node.directory().invite(System.currentTimeMillis() + duration.toMillis());
         Console.of(spec).line(json ? Json.of(Map.of("join", invitation.line())) : invitation.line());
+        if (!json && Terminal.isTerminal(Console.of(spec))) {
+            Console.of(spec).error("this line is a secret. On the new machine, run this command, and paste the line:"
+                    + " venation node start --listen HOST:PORT --join -");
+        }
         return VenationMain.EXIT_OK;
     }
 }

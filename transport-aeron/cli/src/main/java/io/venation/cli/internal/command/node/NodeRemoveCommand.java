@@ -47,6 +47,12 @@ public final class NodeRemoveCommand implements Callable<Integer> {
             description = "Address of the node, its id from `venation node status --json`, or the id of a user's key.")
     private String removed;
 
+    @Option(
+            names = "--force",
+            description = "Remove the node even if a named ledger needs it for its majority, or if it is the last running"
+                    + " holder of some frames.")
+    private boolean isForced;
+
     @Option(names = "--json", description = "Print JSON instead of text.")
     private boolean json;
 
@@ -64,7 +70,11 @@ public final class NodeRemoveCommand implements Callable<Integer> {
         final NodeId id;
         try (NodeClient client = node.connect()) {
             id = find(client);
-            client.remove(id);
+            if (isForced) {
+                client.removeForced(id);
+            } else {
+                client.remove(id);
+            }
         }
         Console.of(spec).line(json ? Json.of(Map.of("removed", id.toString())) : "removed node " + id);
         return VenationMain.EXIT_OK;

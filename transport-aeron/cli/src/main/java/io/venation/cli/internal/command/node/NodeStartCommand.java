@@ -1,7 +1,5 @@
 package io.venation.cli.internal.command.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.venation.cam.ShardMap;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.http.Gateway;
@@ -27,10 +25,8 @@ import io.venation.host.NodeDirectory;
 import io.venation.host.NodeMetrics;
 import io.venation.host.VenationNode;
 import io.venation.ledger.Epoch;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +38,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** Implements {@code venation node start}, which runs a node until it is interrupted. */
@@ -55,7 +52,7 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  venation node start --listen 10.0.0.1:40920",
-            "  venation node start --listen 10.0.0.2:40920 --join - <join-line",
+            "  venation node start --listen 10.0.0.2:40920 --join join-line",
             "  venation node start --listen 10.0.0.1:40920 --store --public"
         })
 public final class NodeStartCommand implements Callable<Integer> {
@@ -95,13 +92,8 @@ public final class NodeStartCommand implements Callable<Integer> {
             description = "Name of the place that this node shares with others, for example a data centre.")
     private String zone;
 
-    @Option(
-            names = "--join",
-            paramLabel = "LINE",
-            description =
-                    "Join the network of the node that has printed LINE. With -, read the line from standard input, so"
-                            + " that other users do not see it in the list of processes.")
-    private String join;
+    @Mixin
+    private JoinOption join;
 
     @Mixin
     private PageOption pageOption;
@@ -139,13 +131,20 @@ public final class NodeStartCommand implements Callable<Integer> {
     private Integer copies;
 
     @Option(
+            names = "--stale-names",
+            description =
+                    "With --store: let the page find snapshots in this node's copy of the ledger. This is faster and needs no"
+                            + " majority, but the page can show a snapshot that was replaced or removed.")
+    private boolean hasStaleNames;
+
+    @Option(
             names = "--members",
             paramLabel = "auto|manual",
             defaultValue = "auto",
             description =
                     "With auto, the nodes choose the members of the ledger: three, as soon as three nodes with --ledger"
                             + " run. Another node replaces a member that has been gone for ten minutes. With manual, only `venation"
-                            + " ledger members` changes them. Use the same at all nodes (default ${DEFAULT-VALUE}).")
+                            + " ledger members` changes them. Use the same at all nodes with a ledger (default ${DEFAULT-VALUE}).")
     private Members members;
 
     @Option(
@@ -188,12 +187,25 @@ public final class NodeStartCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--public: add --ledger or --store, which guests can read");
         }
-        if (copies != null && !store) {
-            throw new ParameterException(spec.commandLine(), "--copies: add --store");
-        }
         if (copies != null && (copies < 1 || copies > ShardMap.COPY_LIMIT)) {
             throw new ParameterException(
                     spec.commandLine(), "--copies=" + copies + ": must be from 1 to " + ShardMap.COPY_LIMIT);
+        }
+        final ParseResult given = spec.commandLine().getParseResult();
+        for (final String option : List.of("--copies", "--grace", "--stale-names")) {
+            if (!store && given.hasMatchedOption(option)) {
+                throw new ParameterException(spec.commandLine(), option + ": add --store");
+            }
+        }
+        if (!store && !ledger && given.hasMatchedOption("--members")) {
+            throw new ParameterException(spec.commandLine(), "--members: add --ledger or --store");
+        }
+        final Invitation invitation = join.invitation();
+        if (invitation != null && invitation.isForGuests() && (ledger || store)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--join: this line is for guests, which use neither --ledger nor --store. To join as a member, use"
+                            + " a line from `venation node invite`");
         }
         final LinePrinter printer = new LinePrinter(console);
         final CommandMetrics process = new CommandMetrics(node.path());
@@ -202,7 +214,7 @@ public final class NodeStartCommand implements Callable<Integer> {
                 .listen(listen.text())
                 .address((address == null ? listen : address).text())
                 .zone(zone)
-                .invitation(join == null ? null : invitation(console))
+                .invitation(invitation)
                 .statusFormat(status -> NodeStatusText.of(status, launched.get(), process))
                 .onBroadcast(broadcast -> print(printer, broadcast))
                 .onError(error -> printer.error(error instanceof IOException ? error.getMessage() : error.toString()));
@@ -251,38 +263,20 @@ public final class NodeStartCommand implements Callable<Integer> {
     }
 
     /** Serves the snapshots in the store of the network as web sites. */
-    private static Gateway gateway(final VenationNode node, final Path directory) {
+    private Gateway gateway(final VenationNode node, final Path directory) {
         final String key = directory.equals(NodeDirectory.defaultPath())
                 ? ""
                 : " --dir '" + directory.toAbsolutePath().toString().replace("'", "'\\''") + "'";
         return new Gateway(
                 name -> {
                     try {
-                        return node.snapshot(name);
+                        return hasStaleNames ? node.staleSnapshot(name) : node.snapshot(name);
                     } catch (final IOException e) {
                         throw new UncheckedIOException(e.getMessage(), e);
                     }
                 },
                 node::frame,
                 node.address() + key);
-    }
-
-    private Invitation invitation(final Console console) throws IOException {
-        String line = join;
-        if (join.equals("-")) {
-            line = new BufferedReader(Channels.newReader(console.in(), UTF_8)).readLine();
-        }
-        try {
-            final Invitation invitation = Invitation.parse(line == null ? "" : line);
-            if (invitation.isForGuests() && (ledger || store)) {
-                throw new IllegalArgumentException(
-                        "this line is for guests, which use neither --ledger nor --store. To join as a"
-                                + " member, use a line from `venation node invite`");
-            }
-            return invitation;
-        } catch (final IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--join: " + e.getMessage(), e);
-        }
     }
 
     private void print(final LinePrinter printer, final Broadcast broadcast) {

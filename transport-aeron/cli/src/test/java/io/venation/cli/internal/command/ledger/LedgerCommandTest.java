@@ -101,17 +101,23 @@ final class LedgerCommandTest {
 
     @Test
     void shouldReadAndChangeTheMap() throws Exception {
-        launch("a", address(), true);
+        final VenationNode founderNode = launch("a", address(), true);
         assertFails("colour: the ledger does not contain this key at height ", ledger("a", "get", "colour"));
         assertTrue(output(ledger("a", "put", "colour", "green")).matches("height \\d+, \\d+ ms\n"));
-        assertEquals("green\n", output(ledger("a", "get", "colour", "--latest")));
+        assertEquals("green\n", output(ledger("a", "get", "colour", "--proof", path("alone") + "")));
         assertFails("colour: has a value already", ledger("a", "put", "colour", "red", "--if-absent"));
         output(ledger("a", "put", "colour", "blue", "--if", "green"));
         assertFails("does not have the value green", ledger("a", "put", "colour", "red", "--if", "green"));
         output(ledger("a", "put", "shape", "round"));
 
         final Path proof = path("proof");
-        assertEquals("blue\n", output(ledger("a", "get", "colour", "--latest", "--proof", proof + "")));
+        assertFails(
+                "would disclose 1 other entry. To allow that, add --disclose",
+                ledger("a", "get", "colour", "--proof", proof + ""));
+        assertFalse(Files.exists(proof));
+        assertEquals(2, ledger("a", "get", "colour", "--disclose").exitCode());
+        assertEquals(2, ledger("a", "get", "colour", "--stale", "--latest").exitCode());
+        assertEquals("blue\n", output(ledger("a", "get", "colour", "--disclose", "--proof", proof + "")));
         assertTrue(output(CommandRun.of("inspect", proof + "")).contains(": colour is blue\nsigned by member "));
         final byte[] bytes = Files.readAllBytes(proof);
         final MapProof real = MapProof.check(bytes);
@@ -136,8 +142,9 @@ final class LedgerCommandTest {
         assertFails("not a valid proof", CommandRun.withInput(bytes, "inspect", "-"));
 
         final String second = address();
-        launch("b", second, true);
-        assertEquals("round\n", output(ledger("b", "get", "shape", "--latest")), "b is no member, and has no frames");
+        final VenationNode secondNode = launch("b", second, true);
+        assertEquals("round\n", output(ledger("b", "get", "shape")), "b is no member, and has no frames");
+        shouldReadTheCurrentValue(founderNode, secondNode);
         assertEquals("colour  blue\nshape  round\n", output(ledger("b", "scan", "", "--latest")));
         assertEquals(
                 "{\"key\":\"shape\",\"value\":\"round\"}\n", output(ledger("b", "scan", "s", "--latest", "--json")));
@@ -151,6 +158,24 @@ final class LedgerCommandTest {
         launch("c", address(), false);
         assertFails("the node does not use the ledger. Start it with --ledger", ledger("c", "get", "colour"));
         assertEquals(2, ledger("a", "put", "k".repeat(256), "").exitCode());
+    }
+
+    /** Without a receipt, the members sign a command only after a second, so no node has it in its copy yet. */
+    private void shouldReadTheCurrentValue(final VenationNode writer, final VenationNode reader) {
+        putWithoutReceipt(writer, "one");
+        assertEquals("one\n", output(ledger("b", "get", "shape")));
+        putWithoutReceipt(writer, "two");
+        assertEquals("shape  two\n", output(ledger("b", "scan", "s")));
+        putWithoutReceipt(writer, "round");
+        final byte[] value = reader.ledger().map(reader.ledger().state()).get("shape".getBytes(UTF_8));
+        assertEquals("round", new String(value, UTF_8));
+    }
+
+    private static void putWithoutReceipt(final VenationNode node, final String shape) {
+        final CompletableFuture<Outcome> done = new CompletableFuture<>();
+        final byte[] put = OrderedMap.put("shape".getBytes(UTF_8), shape.getBytes(UTF_8));
+        node.ledger().submit(new UnsafeBuffer(put), 0, put.length, false, done::complete);
+        done.join();
     }
 
     private void shouldUseAnotherNode(final String address) throws IOException {
@@ -176,7 +201,8 @@ final class LedgerCommandTest {
     private void shouldChangeTheMapWithoutAMajority() throws Exception {
         final String result = output(ledger("a", "put", "size", "small", "--provisional"));
         assertTrue(result.matches("provisional, known to [12] of 2 nodes\n"), result);
-        assertTrue(output(ledger("a", "get", "size")).matches("small(  provisional)?\n"));
+        assertTrue(output(ledger("a", "get", "size", "--stale")).matches("small(  provisional)?\n"));
+        assertEquals("small\n", output(ledger("a", "get", "size")));
         Polling.until(() -> ledger("b", "get", "size", "--latest").out().equals("small\n"));
         assertEquals(
                 2,
@@ -212,7 +238,7 @@ final class LedgerCommandTest {
         output(ledger("d", "put", "colour", "green"));
         assertFails("do not trust each other", ledger("d", "put", "colour", "red", "--provisional"));
         final Path proof = path("proof");
-        assertEquals("green\n", output(ledger("c", "get", "colour", "--latest", "--proof", proof + "")));
+        assertEquals("green\n", output(ledger("c", "get", "colour", "--disclose", "--proof", proof + "")));
         assertEquals(
                 2,
                 output(CommandRun.of("inspect", proof + ""))
@@ -298,13 +324,14 @@ final class LedgerCommandTest {
                 run -> !run.err().contains("no node has this address")));
         output(ledger("d", "put", "shape", "round"));
         output(ledger("c", "get", "shape", "--latest"));
-        Polling.until(() -> ledger("d", "get", "shape").out().equals("round\n"));
+        Polling.until(() -> ledger("d", "get", "shape", "--stale").out().equals("round\n"));
         nodes.removeAll(List.of(a, b));
         a.close();
         b.close();
         IoUtil.delete(path("a").toFile(), false);
         IoUtil.delete(path("b").toFile(), false);
-        assertEquals("colour  green\nshape  round\n", output(ledger("d", "scan", "")), "d has a copy");
+        assertEquals("colour  green\nshape  round\n", output(ledger("d", "scan", "", "--stale")), "d has a copy");
+        assertFails("add --stale", ledger("d", "get", "shape"));
 
         // d notices their end after some seconds
         final CommandRun refusal = Polling.until(
@@ -327,7 +354,7 @@ final class LedgerCommandTest {
         output(ledger("d", "put", "colour", "blue", "--if", "green"));
 
         final Path proof = path("proof");
-        assertEquals("blue\n", output(ledger("c", "get", "colour", "--latest", "--proof", proof + "")));
+        assertEquals("blue\n", output(ledger("c", "get", "colour", "--disclose", "--proof", proof + "")));
         final String height = recovered.split(" ")[3].replace(".", "");
         final String inspected = output(CommandRun.of("inspect", proof + ""));
         assertTrue(inspected.contains("\nrecovered at height " + height + " by member "), inspected);
@@ -357,11 +384,11 @@ final class LedgerCommandTest {
         launch("c", address(), true);
         output(ledger("b", "put", "colour", "green"));
         output(ledger("c", "put", "shape", "round"));
-        founder.waitFor(() -> second.ledger().state() != null);
-        final long startMs = second.ledger().state().logTimeMs();
+        founder.waitFor(() -> second.ledger().staleState() != null);
+        final long startMs = second.ledger().staleState().logTimeMs();
         founder.waitFor(() -> {
             output(ledger("b", "get", "shape", "--latest"));
-            return second.ledger().state().logTimeMs() - startMs > 5_000;
+            return second.ledger().staleState().logTimeMs() - startMs > 5_000;
         });
         assertEquals(1, memberCount("a"));
     }
@@ -373,7 +400,7 @@ final class LedgerCommandTest {
         final Forked founder = Forked.start(List.of(), Map.of(), words("a"));
         nodes.add(founder);
         founder.waitFor(() -> founder.err().contains(" runs at "));
-        final String line = invite("a");
+        final String line = Files.writeString(path("join-line"), invite("a")).toString();
         final Threaded second = start("b", "--join", line);
         start("c", "--join", line);
         output(ledger("a", "put", "colour", "green"));
@@ -394,7 +421,7 @@ final class LedgerCommandTest {
     }
 
     private int memberCount(final String node) throws IOException {
-        final CommandRun run = ledger(node, "members", "--json");
+        final CommandRun run = ledger(node, "members", "--stale", "--json");
         assertFalse(run.err().contains("does not use the ledger"), "it starts with --ledger");
         return run.exitCode() == 0
                 ? ((List<?>) JSON.std.mapFrom(run.out()).get("members")).size()
@@ -436,7 +463,7 @@ final class LedgerCommandTest {
         assertFails("the ledger works", ledger("c", "recover", "--yes"));
         inspectReceipt(all);
         Polling.until(() -> all.get(2).ledger().hasLatestState()
-                && all.get(2).ledger().state().equals(all.get(3).ledger().state()));
+                && all.get(2).ledger().staleState().equals(all.get(3).ledger().staleState()));
         all.get(0).close();
         all.get(1).close();
 
@@ -454,7 +481,7 @@ final class LedgerCommandTest {
                 Set.of(last.out().strip().replaceFirst(".*Members: ", "").split(", ")));
         output(ledger("e", "put", "colour", "blue", "--if", "green"));
         final Path proof = path("proof");
-        output(ledger("f", "get", "colour", "--latest", "--proof", proof + ""));
+        output(ledger("f", "get", "colour", "--disclose", "--proof", proof + ""));
         final String inspected = output(CommandRun.of("inspect", proof + ""));
         assertTrue(
                 inspected.contains(

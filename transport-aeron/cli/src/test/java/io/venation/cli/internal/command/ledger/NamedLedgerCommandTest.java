@@ -106,6 +106,22 @@ final class NamedLedgerCommandTest {
 
     @Test
     @Tag("slow")
+    void shouldRemoveTheOnlyMemberOnlyByForce() throws Exception {
+        launch("a");
+        final VenationNode b = launch("b");
+        output("b", "put colour green"); // so the nodes know each other
+        output("a", "create paris " + b.address());
+        final String directory = "--dir=" + folder.resolve("a");
+        assertFails(
+                "--ledger paris. To accept the loss, add --force",
+                CommandRun.of("node", "remove", b.address(), directory));
+        output("a", "put colour blue --ledger paris");
+        final CommandRun forced = CommandRun.of("node", "remove", b.address(), directory, "--force");
+        assertEquals(0, forced.exitCode(), forced::toString);
+    }
+
+    @Test
+    @Tag("slow")
     void shouldKeepSeparateMapsOnTheSameNodes() throws Exception {
         final VenationNode a = launch("a");
         final VenationNode b = launch("b");
@@ -148,8 +164,8 @@ final class NamedLedgerCommandTest {
         b.close();
         assertEquals(
                 "provisional, known to 1 of 2 nodes\n", output("a", "put size small --provisional --ledger paris"));
-        assertEquals("small  provisional\n", output("a", "get size --ledger paris"));
-        assertEquals("size  small  provisional\n", output("a", "scan s --ledger paris"));
+        assertEquals("small  provisional\n", output("a", "get size --stale --ledger paris"));
+        assertEquals("size  small  provisional\n", output("a", "scan s --stale --ledger paris"));
         final CompletableFuture<TransactionOutcome> outcome = new CompletableFuture<>();
         new DistributedTransaction(a.transactions().client())
                 .put(a.transactions().ledger("paris"), "shape".getBytes(UTF_8), ACCOUNT)
@@ -194,8 +210,9 @@ final class NamedLedgerCommandTest {
     private void shouldProveAValue(final Digest network) throws IOException {
         final Path ofParis = folder.resolve("paris.proof");
         final Path ofLima = folder.resolve("lima.proof");
-        assertEquals("blue\n", output("b", "get colour --latest --ledger paris --proof " + ofParis));
-        assertEquals("red\n", output("b", "get colour --latest --ledger lima --proof " + ofLima));
+        assertFails("of this ledger and the main one", ledger("b", "get colour --ledger paris --proof " + ofParis));
+        assertEquals("blue\n", output("b", "get colour --disclose --ledger paris --proof " + ofParis));
+        assertEquals("red\n", output("b", "get colour --disclose --ledger lima --proof " + ofLima));
         final String text = CommandRun.of("inspect", ofParis.toString()).out();
         assertTrue(
                 text.matches("ledger paris of network " + network
@@ -276,7 +293,7 @@ final class NamedLedgerCommandTest {
 
         assertEquals("after\n", output("a", "get account/7 --latest --ledger tokyo"));
         final Path proof = folder.resolve("paris.proof");
-        assertEquals("after\n", output("b", "get account/7 --latest --ledger paris --proof " + proof));
+        assertEquals("after\n", output("b", "get account/7 --disclose --ledger paris --proof " + proof));
         final String text = CommandRun.of("inspect", proof.toString()).out();
         assertTrue(text.startsWith("ledger paris of network " + a.network()), text);
         assertFails("trust", ledger("a", "put size small --provisional --ledger paris"));

@@ -11,6 +11,7 @@ import io.venation.cli.Forked;
 import io.venation.cli.RunningCommand;
 import io.venation.cli.Threaded;
 import io.venation.cli.VenationMain;
+import io.venation.security.NodeId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -89,11 +90,15 @@ final class NodeCommandTest {
                         .count();
     }
 
+    private String joinFile(final String text) throws IOException {
+        return Files.writeString(folder.resolve("join-line"), text).toString();
+    }
+
     private void startBoth() throws Exception {
         a = start("a", addressA);
         final CommandRun invited = node("invite", "a");
         assertEquals(0, invited.exitCode(), invited::toString);
-        b = start("b", addressB, "--join", invited.out().strip());
+        b = start("b", addressB, "--join", joinFile("\uFEFF# from a\r\n\r\n" + invited.out().strip() + " \r\n"));
         b.waitFor(() -> aliveCount("a") == 2 && aliveCount("b") == 2);
     }
 
@@ -128,6 +133,31 @@ final class NodeCommandTest {
                     1,
                     CommandRun.withInput(changed, "inspect", "-").exitCode(),
                     "a proof is valid although bit 0 of byte " + i + " has changed");
+        }
+    }
+
+    @Test
+    void shouldRefuseASecretInItsArguments() throws Exception {
+        final String secret = "00079f3c5a8d0e6b7c41d2f3a4b5c6d7e8f90a1b";
+        final String line = addressA + "/" + NodeId.of(new byte[32]) + "/" + secret;
+        for (final String argument : List.of(line, line.substring(30), line.substring(0, line.length() - 1))) {
+            final CommandRun run = node("start", "b", "--join", argument);
+            assertEquals(2, run.exitCode(), run::toString);
+            assertTrue(run.err().startsWith("venation: --join: "), run::toString);
+            assertFalse(run.err().contains(secret.substring(0, 30)), run::toString);
+        }
+        assertTrue(node("start", "b", "--join=" + line).err().contains("Treat this line as disclosed"));
+        assertTrue(node("start", "b", "--join", joinFile("")).err().contains("join-line: the join line is not complete"));
+        assertFails(path("missing"), node("start", "b", "--join", path("missing")));
+        assertFalse(Files.exists(folder.resolve("b/network")), "the node has founded a network");
+    }
+
+    @Test
+    void shouldRefuseOptionsWithoutEffect() {
+        for (final String option : List.of("--grace=1h", "--copies=2", "--stale-names", "--members=manual")) {
+            final CommandRun run = node("start", "a", option);
+            assertEquals(2, run.exitCode(), run::toString);
+            assertTrue(run.err().contains(option.split("=", -1)[0] + ": add --"), run::toString);
         }
     }
 
@@ -183,7 +213,7 @@ final class NodeCommandTest {
         a = fork("a", addressA);
         final String line = node("invite", "a").out().strip();
         final String wrong = line.substring(0, line.length() - 1) + (line.endsWith("0") ? "1" : "0");
-        assertFails("the join line is wrong or too old", node("start", "b", "--join", wrong, "--page", "0"));
+        assertFails("the join line is wrong or too old", node("start", "b", "--join", joinFile(wrong), "--page", "0"));
         assertFails("a node is running in this directory", node("start", "a", "--page", "0"));
         final CommandRun incomplete = node("start", "b", "--join", line.substring(1, 100));
         assertEquals(2, incomplete.exitCode(), incomplete::toString);
@@ -199,7 +229,7 @@ final class NodeCommandTest {
         b = fork("b", addressB);
         b.waitFor(() -> aliveCount("a") == 2 && aliveCount("b") == 2);
         final CommandRun joined =
-                node("start", "b", "--join", node("invite", "a").out().strip(), "--page", "0");
+                node("start", "b", "--join", joinFile(node("invite", "a").out()), "--page", "0");
         assertFails("a node is running in this directory", joined);
         final byte[] told = node("tell", "a", "text", "--json").outBytes();
         assertEquals(
@@ -287,7 +317,7 @@ final class NodeCommandTest {
                 CommandRun.of("keys", "rotate", "--keys", path("b") + "/keys").exitCode());
         assertFails(
                 "has a new key, so the network does not know this node. Join again", node("start", "b", "--page", "0"));
-        b = start("b", addressB, "--join", node("invite", "a").out().strip());
+        b = start("b", addressB, "--join", joinFile(node("invite", "a").out()));
         b.waitFor(() -> aliveCount("a") == 2 && aliveCount("b") == 2);
     }
 }

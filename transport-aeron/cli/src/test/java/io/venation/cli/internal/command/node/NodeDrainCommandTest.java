@@ -11,7 +11,9 @@ import io.venation.cli.internal.text.NodeStatusText;
 import io.venation.host.Invitation;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeDirectory;
+import io.venation.host.NodeParts;
 import io.venation.host.VenationNode;
+import io.venation.host.internal.store.NetworkStore;
 import io.venation.security.KeyDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +39,8 @@ final class NodeDrainCommandTest {
 
     private final List<VenationNode> nodes = new ArrayList<>();
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
+
+    private int copies = 3;
 
     @AfterEach
     void close() {
@@ -52,6 +57,7 @@ final class NodeDrainCommandTest {
                 .invitation(invitation)
                 .statusFormat(status -> NodeStatusText.of(status, samples -> {}))
                 .store()
+                .copies(copies)
                 .onError(errors::add)));
     }
 
@@ -80,6 +86,20 @@ final class NodeDrainCommandTest {
                                 .filter(shard -> ((List<?>) shard.get("holders")).contains(id)
                                         || id.equals(shard.get("joining")))
                                 .count();
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldNotRemoveTheLastHolderOfFrames() throws Exception {
+        copies = 1;
+        launch();
+        launch();
+        final VenationNode holder = nodes.getLast();
+        final NetworkStore store = NodeParts.store(nodes.getFirst());
+        Polling.until(() -> store.isLastHolder(holder.id().digest(), _ -> true));
+        final CommandRun refused = run("node", "remove", holder.address());
+        assertEquals(1, refused.exitCode(), refused::toString);
+        assertTrue(refused.err().contains("Copy them first: venation node drain"), refused::toString);
     }
 
     @Test
