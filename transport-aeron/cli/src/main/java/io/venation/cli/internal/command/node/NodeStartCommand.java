@@ -109,7 +109,7 @@ public final class NodeStartCommand implements Callable<Integer> {
             names = "--store",
             description =
                     "Store frames for the network, and use its store. Use this option at all nodes. Includes --ledger. The page then shows"
-                            + " stored files to all users of this machine.")
+                            + " stored files.")
     private boolean store;
 
     @Option(
