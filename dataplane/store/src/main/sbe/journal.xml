@@ -76,6 +76,9 @@
     <field name="wantsWatermark" id="34" type="uint64" description="not 0 if a sink asks its source for each change of the high watermark"/>
         <field name="siteChanges" id="35" type="uint64" description="changes with the files site-0 and site-1"/>
         <field name="confirmations" id="36" type="uint64" description="changes with the position of any peer"/>
+    <field name="expiredEnd" id="37" type="uint64" description="first message that has not expired in the upper 48 bits, and a check of it and the epoch"/>
+    <field name="expiryCheckedMs" id="38" type="int64" description="the retention has looked for messages from before this time, in ms since 1970"/>
+    <field name="lastRetention" id="39" type="uint64" description="monotonic clock in ms when a process last applied limits in the upper 48 bits, and a hash of these limits"/>
   </sbe:message>
   <sbe:message name="PeerEntry" id="3" blockLength="512" description="state of the stream at another site, from the third page of the control file">
     <field name="name" id="1" type="PeerName"/>

@@ -75,7 +75,7 @@ public final class FrameJournal implements AutoCloseable {
     private static final int LOCK_ATTEMPTS = 40;
     private static final long LOCK_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    private final Path directory;
+    final Path directory;
     private final StoreFiles files;
     private final EpochClock clock;
     private StoreLock lock;

@@ -25,6 +25,7 @@ public final class JournalCommit implements Agent {
     private final NanoClock clock;
     private volatile Consumer<String> log = Retention::warn;
     private volatile Runnable onDurable = () -> {};
+    private boolean hasRival;
     private long retainedNs;
     private long checkedNs;
     private long failedNs;
@@ -149,8 +150,17 @@ public final class JournalCommit implements Agent {
             journal.checkpoint();
             return frameCount;
         } finally {
-            journal.retain(retention, TimeUnit.NANOSECONDS.toMillis(nowNs), log);
+            retain(TimeUnit.NANOSECONDS.toMillis(nowNs));
         }
+    }
+
+    private void retain(final long uptimeMs) throws IOException {
+        final String rival = hasRival ? null : retention.rival(journal.directory, journal.control(), uptimeMs);
+        if (rival != null) {
+            hasRival = true;
+            log.accept(rival);
+        }
+        journal.retain(retention, uptimeMs, log);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.journal.internal.StreamContent;
 import io.venation.message.internal.MessageLayout;
+import io.venation.message.internal.StreamEnd;
 import io.venation.seal.FrameVerifier;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,6 +36,18 @@ final class MessageNumbers implements AutoCloseable {
         return before(sequence, false);
     }
 
+    /** Returns the end of a stream of messages after a frame, or null if that frame is not intact. */
+    StreamEnd after(final long sequence) throws IOException {
+        return reader.read(sequence, sequence + 1) > 0 && isIntact(sequence)
+                ? StreamEnd.after(reader.address() + SealedFrameLayout.FRAME_OFFSET, sequence)
+                : null;
+    }
+
+    private boolean isIntact(final long sequence) {
+        return verifier.verify(reader.address(), SealedFrameLayout.LENGTH, 1, sequence, true) == 1
+                && MessageLayout.isValid(reader.address() + SealedFrameLayout.FRAME_OFFSET);
+    }
+
     private long before(final long first, final boolean countsUnfinished) throws IOException {
         if (control.content() == StreamContent.BYTES) {
             return first;
@@ -46,8 +59,7 @@ final class MessageNumbers implements AutoCloseable {
                 continue;
             }
             final long frame = reader.address() + SealedFrameLayout.FRAME_OFFSET;
-            if (verifier.verify(reader.address(), SealedFrameLayout.LENGTH, 1, sequence, true) == 1
-                    && MessageLayout.isValid(frame)) {
+            if (isIntact(sequence)) {
                 if (!countsUnfinished || MessageLayout.earlierFrames(frame) == 0) {
                     return MessageLayout.firstNumber(frame);
                 }

@@ -1,10 +1,10 @@
 package io.venation.journal;
 
+import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.PaddedSegment;
 import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.SegmentFormat;
-import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.journal.internal.control.RetentionClock;
@@ -18,7 +18,10 @@ import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the size and the age of a journal. The segment of the last durable frame always stays, and so do later ones and
+ * Limits the size and the age of a journal. Readers do not start at a message that has reached the age, even if its segment is still there.
+ * If several processes have limits for one journal, each of them applies.
+ *
+ * <p>The segment of the last durable frame always stays, and so do later ones and
  * those that still wait for their acknowledgement by other sites ({@link JournalControl#requireSites}). A {@link RetentionHold} keeps
  * more. The settings of a Kafka topic replace these limits. Each deletion of data that a known site or consumer lacks is logged and counted.
  *
@@ -26,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * machine was off, segments stay longer for a few periods of {@code ageMs}.
  *
  * @param bytes maximum size of all segments, &gt; 0.
- * @param ageMs maximum age of a segment since its last write, in milliseconds, &gt; 0.
+ * @param ageMs maximum age of a message, in milliseconds, &gt; 0.
  */
 public record Retention(long bytes, long ageMs) {
     /** Keeps everything. */
@@ -34,6 +37,9 @@ public record Retention(long bytes, long ageMs) {
 
     /** The clock of a file server can differ from that of this machine. */
     private static final long CLOCK_TOLERANCE_MS = TimeUnit.HOURS.toMillis(1);
+
+    /** A running process applies its limits more often. */
+    private static final long RIVAL_MS = TimeUnit.SECONDS.toMillis(11);
 
     static void warn(final String event) {
         LoggerFactory.getLogger(Retention.class).warn("{}", event);
@@ -56,17 +62,41 @@ public record Retention(long bytes, long ageMs) {
             final long uptimeMs,
             final Consumer<String> log)
             throws IOException {
-        final SegmentHeader header = control.header();
-        final StreamSettings settings = header.segmentOf(control.first()) < header.segmentOf(control.durable())
-                ? StreamSettings.read(directory, control)
-                : StreamSettings.NONE;
-        final Retention limits = settings == null
-                ? ALL
-                : new Retention(settings.limit(StreamSettings.BYTES, bytes), settings.limit(StreamSettings.AGE, ageMs));
+        if (!equals(ALL)) {
+            control.set(Gauge.LAST_RETENTION, uptimeMs << Short.SIZE | hash());
+        }
+        final StreamSettings settings = StreamSettings.read(directory, control);
+        final Retention limits = replacedBy(settings);
         limits.delete(directory, control, settings == null ? 0 : settings.start(), nowMs, uptimeMs, log);
     }
 
-    /** Also deletes the segments that have only messages before a start. */
+    private Retention replacedBy(final StreamSettings settings) {
+        return settings == null
+                ? ALL
+                : new Retention(settings.limit(StreamSettings.BYTES, bytes), settings.limit(StreamSettings.AGE, ageMs));
+    }
+
+    private long hash() {
+        return (31 * bytes + ageMs) * 0x9e3779b97f4a7c15L >>> (Long.SIZE - Short.SIZE);
+    }
+
+    /** Returns a sentence if these limits are not the only ones of a journal, or else null. Call it before {@link #apply}. */
+    String rival(final Path directory, final JournalControl control, final long uptimeMs) throws IOException {
+        if (equals(ALL)) {
+            return null;
+        }
+        final Retention limits = replacedBy(StreamSettings.read(directory, control));
+        if ((bytes != Long.MAX_VALUE && limits.bytes != bytes) || (ageMs != Long.MAX_VALUE && limits.ageMs != ageMs)) {
+            return "the settings of the topic replace the --keep of this writer. Show them: venation link status "
+                    + directory;
+        }
+        final long last = control.get(Gauge.LAST_RETENTION);
+        return last != 0 && (char) last != hash() && Math.abs(uptimeMs - (last >> Short.SIZE)) < RIVAL_MS
+                ? "another process has just applied a different --keep to this journal, so the lower limit counts. Give --keep only to the site"
+                : null;
+    }
+
+    /** Also deletes the segments that have only messages before a start, and hides what it cannot delete yet. */
     private void delete(
             final Path directory,
             final JournalControl control,
@@ -109,6 +139,7 @@ public record Retention(long bytes, long ageMs) {
         final long firstSegment = control.header().segmentOf(control.first()); // a saved tail starts inside it
         SegmentFiles.delete(directory, SegmentFiles.HEADS_PREFIX, 0, firstSegment); // also those left by a kill
         JournalGap.delete(directory, 0, control.first());
+        new RetentionHiding(directory, control).apply(timeMs, ageMs, start, log);
     }
 
     private static boolean precedes(

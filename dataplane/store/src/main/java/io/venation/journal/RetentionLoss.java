@@ -2,6 +2,7 @@ package io.venation.journal;
 
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.Consumers;
+import io.venation.journal.internal.Expiry;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.ReadPosition;
@@ -40,9 +41,48 @@ record RetentionLoss(NavigableMap<String, Long> sites, NavigableMap<String, Long
                 site.setValue(Math.max(0, endNumber - Math.max(firstNumber, next)));
             }
             loss.consumers.values().removeIf(next -> endNumber != MessageNumbers.UNKNOWN && next >= endNumber);
-            loss.consumers.replaceAll((_, next) -> Math.max(0, endNumber - Math.max(firstNumber, next)));
+            final long uncounted = Math.max(firstNumber, Expiry.end(control));
+            loss.consumers.replaceAll((_, next) -> Math.max(0, endNumber - Math.max(uncounted, next)));
         }
         return loss;
+    }
+
+    /** Returns the first frame that a site of the hold needs. */
+    static long heldFrame(final JournalControl control) {
+        return lowest(sitePositions(control, control.first()), control.state().hold.sites());
+    }
+
+    /** Returns the first message that a consumer of the hold needs. */
+    static long heldMessage(final Path directory, final JournalControl control) throws IOException {
+        return lowest(consumerPositions(directory, control), control.state().hold.consumers());
+    }
+
+    private static long lowest(final Map<String, Long> positions, final List<String> names) {
+        return names.stream()
+                .map(name -> positions.getOrDefault(name, Long.MAX_VALUE))
+                .reduce(Long.MAX_VALUE, Math::min);
+    }
+
+    /** Counts the unread messages of a range that has expired. Logs only the consumers that have not lost any before. */
+    static void recordHidden(
+            final Path directory,
+            final JournalControl control,
+            final long former,
+            final long end,
+            final Consumer<String> log)
+            throws IOException {
+        final NavigableMap<String, Long> consumers = consumerPositions(directory, control);
+        consumers.values().removeIf(next -> next >= end);
+        if (consumers.isEmpty()) {
+            return;
+        }
+        final long first;
+        try (MessageNumbers numbers = new MessageNumbers(directory, control)) {
+            first = Math.max(former, numbers.startedBefore(control.first()));
+        }
+        final boolean isNews = consumers.values().stream().anyMatch(next -> next >= first);
+        consumers.replaceAll((_, next) -> Math.max(0, end - Math.max(first, next)));
+        new RetentionLoss(new TreeMap<>(), consumers).record(directory, control, isNews ? log : _ -> {});
     }
 
     private static NavigableMap<String, Long> sitePositions(final JournalControl control, final long first) {
@@ -94,6 +134,7 @@ record RetentionLoss(NavigableMap<String, Long> sites, NavigableMap<String, Long
         final List<String> losses = new ArrayList<>();
         sites.forEach((name, count) ->
                 losses.add(text(count, unit) + " that site " + PrintableText.of(name) + " has not confirmed"));
+        consumers.values().removeIf(count -> count == 0); // they were counted when they expired
         consumers.forEach((name, count) -> losses.add(text(count, unit) + " that consumer " + name + " has not read"));
         if (!losses.isEmpty()) {
             control.add(Gauge.UNREPLICATED_DELETED, sites.values().stream().reduce(0L, Math::max));

@@ -5,7 +5,6 @@ import io.venation.aeron.PlaneContext;
 import io.venation.aeron.internal.encryption.ChannelKeys;
 import io.venation.frame.internal.PrintableText;
 import io.venation.internal.PrivateFiles;
-import io.venation.journal.Retention;
 import io.venation.journal.internal.JournalDirectory;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
@@ -73,7 +72,7 @@ public final class Site implements AutoCloseable {
             settings = new Settings(
                     Objects.requireNonNullElse(
                             builder.acknowledgement,
-                            plan.peers.isEmpty() ? new Acknowledgement.Durable() : Acknowledgement.IN_SYNC),
+                            plan.peers.isEmpty() ? Acknowledgement.DEFAULT : Acknowledgement.IN_SYNC),
                     builder.compression,
                     context.messageLimits(),
                     builder.timeoutNs,
@@ -332,22 +331,23 @@ public final class Site implements AutoCloseable {
         }
 
         /**
-         * Limits each journal to an age, such as {@code 7d}, or a size, such as {@code 200GB}. By default, the site keeps everything.
+         * Limits each journal to an age, such as {@code 7d}, or a size, such as {@code 200GB}. Call it twice to set both. By default, the site
+         * keeps everything.
          *
-         * @throws IllegalArgumentException if the text is neither.
+         * @throws IllegalArgumentException if the text is neither, is ambiguous like {@code 30m}, or is a second age or size.
          */
         public Builder keep(final String value) {
-            final Retention parsed = RetentionText.parse(Objects.requireNonNull(value, "keep"));
-            if (parsed == null || RetentionText.AMBIGUOUS.matcher(value).matches()) {
-                throw new IllegalArgumentException("keep='" + PrintableText.of(value) + "': " + RetentionText.RULE);
+            try {
+                plan.retention = RetentionText.add(plan.retention, Objects.requireNonNull(value, "keep"));
+            } catch (final IllegalArgumentException e) {
+                throw new IllegalArgumentException("keep: " + e.getMessage(), e);
             }
-            plan.retention = parsed;
             return this;
         }
 
         /**
-         * Sets what an acknowledged message survives. The default is {@link Acknowledgement#IN_SYNC}, or the disk of this site if it has
-         * no peer. {@link Log#continueAlone()} cannot weaken a number of sites.
+         * Sets what an acknowledged message survives. The default is {@link Acknowledgement#IN_SYNC}, or {@link Acknowledgement#DEFAULT}
+         * if the builder names no peer. {@link Log#continueAlone()} cannot weaken a number of sites.
          */
         public Builder acknowledge(final Acknowledgement value) {
             acknowledgement = Objects.requireNonNull(value, "acknowledgement");

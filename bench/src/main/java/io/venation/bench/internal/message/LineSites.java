@@ -44,7 +44,7 @@ final class LineSites {
                         journal(site, STREAMS.getFirst()).toString(),
                         journal(site, STREAMS.getLast()).toString(),
                         keys.option(site),
-                        "--keep=" + (keptBytes / 1_000_000 + 200) + "m")
+                        "--keep=" + (keptBytes / 1_000_000 + 200) + "MB")
                 .awaitGreeting("until interrupted");
     }
 

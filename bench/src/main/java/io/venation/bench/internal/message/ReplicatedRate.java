@@ -27,7 +27,7 @@ record ReplicatedRate(int mtu, Path kafkaLib, int kafkaBatchLength) {
         try (LinkSites sites = new LinkSites(plan.folder().resolve("link"), 1);
                 KafkaCluster kafka = new KafkaCluster(plan.folder().resolve("kafka"))) {
             final String peer = kafkaLib == null ? "" : ". " + kafka.start(kafkaLib, kafkaBatchLength);
-            sites.start("--mtu=" + mtu, "--keep=" + keptMegabytes + "m");
+            sites.start("--mtu=" + mtu, "--keep=" + keptMegabytes + "MB");
             try (LinkLog link = sites.openLog(0)) {
                 plan.repeat(figures -> {
                             for (final int length : plan.lengths()) {

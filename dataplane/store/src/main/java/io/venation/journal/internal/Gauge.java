@@ -25,7 +25,13 @@ public enum Gauge {
     /** Changes with the identity of this site, and with the provenance of its frames. */
     SITE_CHANGES(JournalControlEncoder.siteChangesEncodingOffset()),
     /** Changes with the position of any peer, so that a thread which is about to sleep misses none. */
-    CONFIRMATIONS(JournalControlEncoder.confirmationsEncodingOffset());
+    CONFIRMATIONS(JournalControlEncoder.confirmationsEncodingOffset()),
+    /** See {@link Expiry}. */
+    EXPIRED_END(JournalControlEncoder.expiredEndEncodingOffset()),
+    /** The retention has looked for expired messages from before this time, in ms since 1970. */
+    EXPIRY_CHECKED_MS(JournalControlEncoder.expiryCheckedMsEncodingOffset()),
+    /** Tells when a process has last applied its limits, and has their hash. */
+    LAST_RETENTION(JournalControlEncoder.lastRetentionEncodingOffset());
 
     /** In the file. */
     public final int offset;

@@ -7,7 +7,7 @@ import io.venation.cli.internal.text.Json;
 import io.venation.journal.JournalControl;
 import io.venation.journal.RetentionHold;
 import io.venation.link.ConsumerStatus;
-import io.venation.tuning.internal.Units;
+import io.venation.link.internal.RetentionText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -147,11 +147,11 @@ public final class LinkRetainCommand extends StorageCommand {
     static final class Size implements ITypeConverter<Long> {
         @Override
         public Long convert(final String text) {
-            final long size = Units.bytes(text, Units.DECIMAL).orElse(0);
-            if (size <= 0 || text.chars().noneMatch(Character::isLetter)) {
-                throw new TypeConversionException("must be a size like 500MB or 1.5TB, not '" + text + "'");
+            try {
+                return RetentionText.size(text);
+            } catch (final IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
             }
-            return size;
         }
     }
 }

@@ -19,6 +19,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.SegmentHeader;
+import io.venation.link.internal.RetentionText;
 import io.venation.metrics.Metric;
 import io.venation.receipt.Suite;
 import io.venation.receipt.internal.ReceiptLayout;
@@ -148,17 +149,23 @@ final class LinkCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"30m, 1", "30M, 1", "30MB, 0", "30min, 0", "1h30m, 0"})
-    void shouldWarnIfMegabytesLookLikeMinutes(final String keep, final int warningCount) throws Exception {
-        final Path config = Files.writeString(folder.resolve("link.properties"), "keep=" + keep);
-        final CommandRun run = link("write", journal(), "--config", config.toString());
-        assertEquals(0, run.exitCode(), run::toString);
-        assertEquals(
-                warningCount,
-                run.err()
-                        .lines()
-                        .filter(line -> line.endsWith("Write 30MB or 30min"))
-                        .count());
+    @CsvSource({
+        "30m, 1GB, 30min",
+        "7d, 30M, 30MB",
+        "7d, 8d, is a second age",
+        "1GB, 2GB, is a second size",
+        "30min, 30MB, ",
+        "1h30m, 90min, "
+    })
+    void shouldRefuseAnAmbiguousRetention(final String inFile, final String typed, final String problem)
+            throws Exception {
+        final Path config = Files.writeString(folder.resolve("link.properties"), "keep=" + inFile);
+        final CommandRun run = link("write", journal(), "--config", config.toString(), "--keep", typed);
+        if (problem == null) {
+            assertEquals(0, run.exitCode(), run::toString);
+        } else {
+            assertFails(2, problem, run);
+        }
     }
 
     @Test
@@ -266,12 +273,11 @@ final class LinkCommandTest {
 
     @Test
     void shouldReadAgesAndSizes() {
-        final KeepOption.Converter keep = new KeepOption.Converter();
-        assertEquals(new Retention(Long.MAX_VALUE, 43_200_000), keep.convert("12h"));
-        assertEquals(new Retention(Long.MAX_VALUE, 604_800_000), keep.convert("7d"));
-        assertEquals(new Retention(500_000_000, Long.MAX_VALUE), keep.convert("500m"));
-        assertEquals(new Retention(200_000_000_000L, Long.MAX_VALUE), keep.convert("200g"));
-        assertEquals(new Retention(2_000_000_000_000L, Long.MAX_VALUE), keep.convert("2t"));
+        assertEquals(new Retention(Long.MAX_VALUE, 43_200_000), RetentionText.add(Retention.ALL, "12h"));
+        assertEquals(new Retention(Long.MAX_VALUE, 604_800_000), RetentionText.add(Retention.ALL, "7d"));
+        assertEquals(new Retention(500_000_000, Long.MAX_VALUE), RetentionText.add(Retention.ALL, "500MB"));
+        assertEquals(new Retention(200_000_000_000L, Long.MAX_VALUE), RetentionText.add(Retention.ALL, "200g"));
+        assertEquals(new Retention(2_000_000_000_000L, Long.MAX_VALUE), RetentionText.add(Retention.ALL, "2t"));
     }
 
     /** The source has left out frames itself. The sink has no {@code --name}. */
