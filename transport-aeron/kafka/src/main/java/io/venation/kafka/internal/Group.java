@@ -223,7 +223,7 @@ final class Group {
         return members.firstEntry().getValue();
     }
 
-    private void rebalance(final long nowNs) {
+    void rebalance(final long nowNs) {
         if (state != State.JOINING) {
             state = State.JOINING;
             deadlineNs = nowNs + rebalanceNs();

@@ -225,6 +225,14 @@ final class Groups {
         });
     }
 
+    /** Lets the members of a group join again, if it has any. */
+    synchronized void rebalance(final String name) {
+        if (groups.containsKey(name)) {
+            groups.get(name).rebalance(clock.nanoTime());
+            notifyAll();
+        }
+    }
+
     private static void requireOtherState(final Group group, final Group.State state) {
         if (group.state == state) {
             throw Errors.REBALANCE_IN_PROGRESS.exception();

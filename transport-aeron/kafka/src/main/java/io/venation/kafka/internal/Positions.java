@@ -103,9 +103,13 @@ final class Positions {
                             + ": a commit waits for a leader epoch that this site does not have. If it is from another system, omit the epoch");
             throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception();
         }
-        final long next = offered.committedLeaderEpoch() < 0
-                ? offered.committedOffset()
-                : Math.min(offered.committedOffset(), progress.epochs().endOf(offered.committedLeaderEpoch()));
+        final long next = offered.committedOffset();
+        if (progress.epochs().isDoubtful(next, offered.committedLeaderEpoch())) {
+            events.report(topic.name + ": refused a commit of group " + group
+                    + ", because a failover can have removed records that it has read. It continues at its last offset");
+            groups.rebalance(group); // some clients keep the epoch with which they have joined
+            throw Errors.ILLEGAL_GENERATION.exception();
+        }
         final SharedFile file = stored.file(topic, group);
         if (!file.exists()) {
             stored.makeRoom(topic);
@@ -190,7 +194,10 @@ final class Positions {
                 add(
                         response,
                         name,
-                        IntStream.range(0, topics.partitionCount(name)).boxed().toList(),
+                        IntStream.range(0, topics.partitionCount(name))
+                                .filter(partition -> topics.hasJournal(name, partition))
+                                .boxed()
+                                .toList(),
                         client);
                 response.topics().getLast().partitions().removeIf(partition -> partition.committedOffset() < 0);
             }

@@ -40,11 +40,14 @@ final class Produce {
     private record Appended(TopicWriter writer, long ticket, PartitionProduceResponse answer) {}
 
     private final Topics topics;
+    private final int safeCount;
     private final Events events;
     private final SecureRandom random = new SecureRandom();
 
-    Produce(final Topics topics, final Events events) {
+    /** See {@link KafkaOptions.Layout#safeCount()}. */
+    Produce(final Topics topics, final int safeCount, final Events events) {
         this.topics = topics;
+        this.safeCount = safeCount;
         this.events = events;
     }
 
@@ -86,6 +89,9 @@ final class Produce {
                     final Topic topic = topics.find(data.name(), partition.index(), client.mayWrite(data.name()));
                     answer.setLogStartOffset(topic.readers.lastKnownFirst());
                     final TopicWriter writer = topic.writers.require(acks == ALL);
+                    if (acks == ALL) {
+                        requireSafeCount(topic);
+                    }
                     final RecordDecoder.Batch batch = RecordDecoder.decode(partition.records(), version, part);
                     requireLength(topic, partition.records());
                     requireKeys(topic, batch, answer);
@@ -114,6 +120,17 @@ final class Produce {
         final Goal goal = acks == ALL ? Goal.ACKNOWLEDGED : Goal.DURABLE;
         final Reply reply = _ -> acks == 0 ? null : await(response, appended, goal, deadlineNs, client);
         return isLast ? Reply.last(reply) : reply;
+    }
+
+    /** The site that has accepted the setting can have had other options. */
+    private void requireSafeCount(final Topic topic) {
+        final StreamSettings settings = topic.progress().settings();
+        if (settings != null && TopicConfig.minInSync(settings) > safeCount) {
+            final String problem = "the topic has min.insync.replicas=" + TopicConfig.minInSync(settings) + ", but "
+                    + TopicConfig.tooFewSites(safeCount) + ", or lower the setting";
+            events.report(topic.name + ": " + problem);
+            throw Errors.NOT_ENOUGH_REPLICAS.exception(problem);
+        }
     }
 
     private static void requireLength(final Topic topic, final BaseRecords records) {

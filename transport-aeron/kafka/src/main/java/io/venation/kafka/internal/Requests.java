@@ -96,7 +96,7 @@ final class Requests {
         catalog = new TopicCatalog(options, topics, commits, events);
         storedGroups = new StoredGroups(topics, groups, events);
         metadata = new Metadata(topics, catalog, options.advertised());
-        produce = new Produce(topics, events);
+        produce = new Produce(topics, options.layout().safeCount(), events);
         fetch = new Fetch(topics);
         offsets = new Offsets(topics);
         positions = new Positions(topics, groups, storedGroups, commits, events);

@@ -15,6 +15,7 @@ final class TopicConfig {
     private static final String PARTITIONS = "partitions";
 
     private static final String BATCH_LIMIT = "max.message.bytes";
+    private static final String MIN_IN_SYNC = "min.insync.replicas";
     private static final String NUMBER = "-1|\\d{1,18}|" + Long.MAX_VALUE;
     private static final String NO_LIMIT = String.valueOf(Long.MAX_VALUE);
 
@@ -26,7 +27,8 @@ final class TopicConfig {
             Map.entry(StreamSettings.AGE, new Rule("-1", NUMBER)),
             Map.entry(StreamSettings.BYTES, new Rule("-1", NUMBER)),
             Map.entry(BATCH_LIMIT, new Rule(String.valueOf(BatchWriter.LENGTH_LIMIT), "\\d{1,10}")),
-            Map.entry("min.insync.replicas", new Rule("1", "[1-9]\\d?")),
+            Map.entry(MIN_IN_SYNC, new Rule("1", "[1-9]\\d?")),
+            Map.entry("max.compaction.lag.ms", new Rule(NO_LIMIT, NO_LIMIT)),
             Map.entry("message.timestamp.type", new Rule("CreateTime", "CreateTime")),
             Map.entry("message.timestamp.before.max.ms", new Rule(NO_LIMIT, NO_LIMIT)),
             Map.entry("message.timestamp.after.max.ms", new Rule("3600000", "3600000")),
@@ -37,7 +39,7 @@ final class TopicConfig {
     private static final Pattern TUNING = Pattern.compile("segment\\.(bytes|ms|jitter\\.ms|index\\.bytes)"
             + "|index\\.interval\\.bytes|flush\\.(messages|ms)|file\\.delete\\.delay\\.ms|preallocate"
             + "|compression\\.(type|(gzip|lz4|zstd)\\.level)|delete\\.retention\\.ms|min\\.cleanable\\.dirty\\.ratio"
-            + "|(min|max)\\.compaction\\.lag\\.ms|(leader|follower)\\.replication\\.throttled\\.replicas"
+            + "|min\\.compaction\\.lag\\.ms|(leader|follower)\\.replication\\.throttled\\.replicas"
             + "|message\\.(downconversion\\.enable|format\\.version)");
 
     private static final String TUNING_VALUE = "[-\\w.,:*]{0,100}";
@@ -65,13 +67,15 @@ final class TopicConfig {
         if (name.equals(BATCH_LIMIT) && Long.parseLong(value) > BatchWriter.LENGTH_LIMIT) {
             throw refusal(name, "a batch can have " + BatchWriter.LENGTH_LIMIT + " bytes");
         }
-        if (name.equals("min.insync.replicas") && Integer.parseInt(value) > layout.safeCount()) {
-            throw refusal(
-                    name,
-                    "acks=all needs only " + layout.safeCount()
-                            + " of the sites. Start them with a higher --min-in-sync or --acknowledge");
+        if (name.equals(MIN_IN_SYNC) && Integer.parseInt(value) > layout.safeCount()) {
+            throw refusal(name, tooFewSites(layout.safeCount()));
         }
         return value;
+    }
+
+    static String tooFewSites(final int safeCount) {
+        return "acks=all needs only " + safeCount
+                + " of the sites. Start them with a higher --min-in-sync or --acknowledge";
     }
 
     private static ApiException refusal(final String name, final String problem) {
@@ -82,7 +86,7 @@ final class TopicConfig {
     SortedMap<String, String> effective(final Map<String, String> own) {
         final SortedMap<String, String> values = new TreeMap<>();
         RULES.forEach((name, rule) -> values.put(name, rule.standard));
-        values.put("min.insync.replicas", String.valueOf(layout.safeCount()));
+        values.put(MIN_IN_SYNC, String.valueOf(layout.safeCount()));
         values.put(StreamSettings.AGE, text(layout.retention().ageMs()));
         values.put(StreamSettings.BYTES, text(layout.retention().bytes()));
         values.putAll(own);
@@ -109,6 +113,10 @@ final class TopicConfig {
         final Map<String, String> all = new TreeMap<>(values);
         all.put(PARTITIONS, Integer.toString(count));
         return all;
+    }
+
+    static int minInSync(final StreamSettings settings) {
+        return Integer.parseInt(settings.values().getOrDefault(MIN_IN_SYNC, "1"));
     }
 
     static long batchLimit(final StreamSettings settings) {

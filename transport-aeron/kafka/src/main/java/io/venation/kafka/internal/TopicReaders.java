@@ -1,5 +1,6 @@
 package io.venation.kafka.internal;
 
+import io.venation.journal.internal.Expiry;
 import io.venation.link.LinkMessageReader;
 import io.venation.link.internal.batch.TimeSearch;
 import io.venation.message.MessageLimits;
@@ -46,7 +47,7 @@ final class TopicReaders implements AutoCloseable {
     /** Returns the first offset that the retention and the clients have left. */
     long first(final Topic.Progress progress) {
         final long first = Math.max(
-                firstKept(),
+                Math.max(firstKept(), Expiry.end(topic.control)),
                 progress.settings() == null ? 0 : progress.settings().start());
         lastKnownFirst = first;
         return first;

@@ -171,6 +171,12 @@ final class Topics implements AutoCloseable {
         }
     }
 
+    /** A directory can still wait for its stream. */
+    boolean hasJournal(final String name, final int partition) {
+        final Slot slot = slots.get(streamName(name, partition));
+        return slot != null && JournalSearch.isJournal(slot.directory);
+    }
+
     int streamCount() {
         return slots.size();
     }

@@ -180,7 +180,7 @@ final class TopicsTest extends RunningSite {
                 .all()
                 .get();
         try (Wire wire = broker.connect()) {
-            assertEquals(Errors.NONE, wire.commit(Wire.commitRequest("billing", 0, 17)));
+            assertEquals(Errors.NONE, wire.commit(Wire.commitRequest("billing", 0, LeaderEpochs.FIRST + 17)));
             assertEquals(0L, wire.committed("billing"));
         }
     }
@@ -194,6 +194,7 @@ final class TopicsTest extends RunningSite {
         for (final String setting : List.of(
                 "message.timestamp.type=LogAppendTime",
                 "min.insync.replicas=2",
+                "max.compaction.lag.ms=86400000",
                 "retention.ms=1\ncleanup.policy",
                 "max.message.bytes=100000000",
                 "unknown=1")) {
@@ -325,6 +326,36 @@ final class TopicsTest extends RunningSite {
             assertEquals(first, control.first());
             assertTrue(StreamStatus.of(broker.directory, control, System.currentTimeMillis()).warnings().stream()
                     .anyMatch(warning -> warning.contains("settings of the topic are damaged")));
+        }
+    }
+
+    @Test
+    void shouldHideTheExpiredRecordsOfAQuietTopic() throws Exception {
+        admin.createTopics(List.of(new NewTopic(Broker.TOPIC, 1, (short) 1))).all().get();
+        try (Wire wire = broker.connect()) {
+            wire.produce(Wire.ALL, Wire.plain("a", "b"));
+            alter(AlterConfigOp.OpType.SET, "retention.ms", "1");
+            Broker.await(() -> wire.offset(ListOffsetsRequest.EARLIEST_TIMESTAMP) == 2);
+            assertEquals(Errors.OFFSET_OUT_OF_RANGE, wire.fetch(1, 0));
+            assertEquals(-1, wire.offset(0));
+
+            alter(AlterConfigOp.OpType.DELETE, "retention.ms", null);
+            assertEquals(2L, wire.produce(Wire.ALL, Wire.plain("c")));
+            assertEquals(List.of("c"), wire.fetch(2, 0));
+        }
+    }
+
+    @Test
+    void shouldRefuseAWeakerAcknowledgementThanTheTopicRequires() throws Exception {
+        admin.createTopics(List.of(new NewTopic(Broker.TOPIC, 1, (short) 1))).all().get();
+        final KafkaOptions.Layout weak = broker.layout;
+        broker.layout = new KafkaOptions.Layout(parent, true, true, 1, 2, Retention.ALL);
+        broker.restart();
+        alter(AlterConfigOp.OpType.SET, "min.insync.replicas", "2");
+        broker.layout = weak;
+        try (Wire wire = broker.restart().connect()) {
+            assertEquals(Errors.NOT_ENOUGH_REPLICAS, wire.produce(Wire.ALL, Wire.plain("refused")));
+            assertEquals(0L, wire.produce(1, Wire.plain("local")));
         }
     }
 
