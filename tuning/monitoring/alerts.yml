@@ -94,6 +94,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A stream of {{ $labels.instance }} has a new note of a {{ $labels.kind }} gap. `venation link status` has the cause."
+      - alert: VenationLinkHasTail
+        expr: venation_link_tails > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A rewind has moved messages of {{ $labels.instance }} into a tail. Read it, and delete it. `venation link status` names it."
       - alert: VenationLinkSitesDisagree
         expr: venation_link_peer_alert == 1
         for: 1m
@@ -117,7 +123,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} acknowledges Kafka's acks=all without a copy. Connect another site."
+          summary: "{{ $labels.instance }} acknowledges in-sync and Kafka's acks=all without a copy. Connect another site."
       - alert: VenationLinkDeletesUnreplicated
         expr: increase(venation_link_unreplicated_deleted_total[1h]) > 0
         labels: {severity: critical}

@@ -43,7 +43,8 @@ import org.agrona.concurrent.SystemEpochClock;
  * </ul>
  *
  * <p>A message can have a <i>position</i> in the caller's own input, such as a file offset. Both become durable together. A caller
- * that continues after {@link #recoveredPosition()} therefore writes each message exactly once.
+ * that continues after {@link #recoveredPosition()} therefore writes each message exactly once. If its input can be replaced, as a rotated
+ * file is, it must skip with an {@link InputReplay} instead, which compares the messages. The writer itself skips nothing.
  *
  * <p>Any thread. Allocates nothing for a message. The two threads of the writer sleep while it is idle.
  */

@@ -85,6 +85,7 @@ public record LinkMetrics(Path directory) implements Metrics.Source {
             samples.add(Metric.LINK_SCRUB_AGE_SECONDS, Math.max(0, nowMs - status.scrubbedMs()) / 1e3);
         }
         samples.add(Metric.LINK_GAPS, status.gaps().size());
+        samples.add(Metric.LINK_TAILS, status.tails().size());
         samples.add(Metric.LINK_TIME_AHEAD_SECONDS, status.aheadMs() / 1e3);
         samples.add(Metric.LINK_UNREPLICATED_DELETED_TOTAL, (double) status.unreplicatedDeleted());
         samples.add(Metric.LINK_UNREAD_DELETED_TOTAL, (double) status.unreadDeleted());

@@ -7,6 +7,7 @@ import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SavedTail;
 import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamEpoch;
@@ -32,6 +33,7 @@ import java.util.UUID;
  * @param missingFrames       at the end of the journal, which were durable here. Until a writer or sink has opened a truncated journal, it is 1.
  * @param scrubbedMs          end of the last complete scrub, in ms since 1970; 0 if there was none.
  * @param gaps                that {@code link gap} has recorded in the last 64 epochs.
+ * @param tails               the journals with the messages that a rewind has removed, until the operator deletes them.
  * @param behind              what the source of a copy has announced, and this site lacks. Its time is an upper bound.
  * @param aheadMs             by how much the time of the last message is ahead of the clock, ≥ 0.
  * @param unreplicatedDeleted messages that the retention has deleted before a site had them.
@@ -47,6 +49,7 @@ public record StreamStatus(
         long missingFrames,
         long scrubbedMs,
         List<Gap> gaps,
+        List<Path> tails,
         Lag behind,
         long aheadMs,
         long unreplicatedDeleted,
@@ -155,6 +158,12 @@ public record StreamStatus(
                         + ". A running link fetches them from another site. For the next step, run: venation link verify "
                         + directory);
             }
+            final List<Path> tails = SavedTail.list(directory);
+            if (state.refillEnd == 0) { // an unfinished gap still needs its tail
+                tails.forEach(tail -> warnings.add("a rewind has moved messages out of the stream, into the tail " + tail
+                        + ". Write again what you need, and then delete that directory. To see them: venation link read "
+                        + tail));
+            }
             if (isDiskFull(directory)) {
                 warnings.add("the disk is full, so this site can store no further messages. Free space");
             }
@@ -197,6 +206,7 @@ public record StreamStatus(
                             .filter(each -> each.cause() == StreamEpoch.Cause.GAP)
                             .map(each -> new Gap(each.number(), each.sequence()))
                             .toList(),
+                    tails,
                     survey.behind(),
                     aheadMs,
                     control.get(Gauge.UNREPLICATED_DELETED),

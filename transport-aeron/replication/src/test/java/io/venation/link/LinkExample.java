@@ -3,6 +3,7 @@ package io.venation.link;
 import io.venation.hashing.Kernels;
 import io.venation.journal.Retention;
 import io.venation.message.MessageHandler;
+import io.venation.message.MessageLimits;
 import io.venation.seal.ResultCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,11 +22,15 @@ final class LinkExample {
 
     static void writeOnce(final Path directory, final List<String> orders) throws IOException {
         // begin
-        try (LinkMessageWriter writer =
-                LinkMessageWriter.open(directory, new Acknowledgement.Durable(), Retention.ALL)) {
+        final MessageLimits limits = MessageLimits.ofProperties();
+        try (LinkMessageWriter writer = LinkMessageWriter.open(directory, Acknowledgement.DEFAULT, Retention.ALL);
+                InputReplay replay = new InputReplay(directory, writer.recoveredPosition(), limits)) {
             final IdleStrategy idle = new BackoffIdleStrategy();
-            for (int i = (int) writer.recoveredPosition() + 1; i < orders.size(); i++) {
+            for (int i = 0; i < orders.size(); i++) {
                 final UnsafeBuffer order = new UnsafeBuffer(orders.get(i).getBytes(StandardCharsets.UTF_8));
+                if (replay.skips(order, 0, order.capacity(), i)) {
+                    continue;
+                }
                 long ticket;
                 while ((ticket = writer.offer(order, 0, order.capacity(), i)) == ResultCode.BACK_PRESSURED) {
                     idle.idle();
@@ -34,6 +39,7 @@ final class LinkExample {
                     throw new IOException("order " + i + " was refused with code " + ticket);
                 }
             }
+            replay.finish();
         } // close() makes all accepted messages durable, or throws
         // end
     }

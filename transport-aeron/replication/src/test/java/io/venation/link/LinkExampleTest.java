@@ -1,7 +1,9 @@
 package io.venation.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,5 +48,6 @@ final class LinkExampleTest {
         assertEquals(List.of("0: tea"), LinkExample.consume(folder));
         LinkExample.writeOnce(folder, List.of("tea", "milk"));
         assertEquals(List.of("1: milk"), LinkExample.consume(folder));
+        assertThrows(IOException.class, () -> LinkExample.writeOnce(folder, List.of("rice")));
     }
 }

@@ -30,7 +30,7 @@ public enum Metric {
     LINK_DAMAGED_SEGMENTS("damaged segments", "Segments with known damage that is not repaired yet."),
     LINK_MISSING_FRAMES("missing frames", "Frames at the end of the journal that were durable and are missing."),
     LINK_SCRUB_AGE_SECONDS("since the last scrub", "Time since all frames of the journal were verified."),
-    LINK_ALONE("alone", "1 while Kafka's acks=all waits for no other site, after link promote --alone, else 0."),
+    LINK_ALONE("alone", "1 while in-sync and acks=all wait for no other site, after link promote --alone, else 0."),
     LINK_COPIES(
             "copies", "At an original: the other sites that are connected, or have confirmed frames in this epoch."),
     LINK_IN_SYNC_SITES(
@@ -38,6 +38,7 @@ public enum Metric {
     LINK_ARBITER_UP("arbiter", "1 if the site can use its arbiter, else 0."),
     LINK_FAILOVER_PAUSED("failover paused", "1 while the operator has paused automatic failover, else 0."),
     LINK_GAPS("recorded gaps", "Gaps that an operator has recorded in the last 64 epochs."),
+    LINK_TAILS("tails", "Directories with messages that a rewind has removed, until an operator deletes them."),
     LINK_GAP_NOTES("notes of gaps", "Notes in the journal about certain or possible gaps in the input of the writer."),
     LINK_TIME_AHEAD_SECONDS("time ahead", "By how much the time of the last message is ahead of the clock."),
     LINK_UNREPLICATED_DELETED_TOTAL("deleted unreplicated", "Messages that were deleted before a site had them."),

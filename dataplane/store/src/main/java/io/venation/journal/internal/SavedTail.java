@@ -8,14 +8,27 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Copies the last frames of a journal, with their signatures, into a journal in a subdirectory. It copies damaged frames as they are. */
 public final class SavedTail {
+    private static final String PREFIX = "tail-";
+    private static final Pattern NAME = Pattern.compile(PREFIX + "\\d+");
+
     private SavedTail() {}
 
+    /** Returns the tails of a journal that the operator has not deleted yet, in the order of their names. */
+    public static List<Path> list(final Path directory) throws IOException {
+        try (Stream<Path> paths = Files.list(directory)) {
+            return paths.filter(path -> NAME.matcher(path.getFileName().toString()).matches())
+                    .sorted()
+                    .toList();
+        }
+    }
+
     public static Path path(final Path directory, final long generation) {
-        return directory.resolve("tail-" + generation);
+        return directory.resolve(PREFIX + generation);
     }
 
     /** Returns the name that the tail has until its rewind is finished. */

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "list",
         description =
-                "List the streams of a site, with their roles, their copies, the number of their warnings, and the sites that are stalled or unreachable.",
+                "List the streams of a site, with their roles, their copies, the number of their tails and warnings, and the sites that are stalled or unreachable.",
         footer = {"", "Example:", "  venation link list /srv/streams"})
 public final class LinkListCommand extends StorageCommand {
     @Parameters(index = "0", paramLabel = "PARENT", description = "The directory of `link run --all-in`.")
@@ -44,6 +44,9 @@ public final class LinkListCommand extends StorageCommand {
             }
             return status.role().label().replace('_', ' ') + " in epoch " + status.epoch()
                     + (status.role() == StreamStatus.Role.COPY ? "" : ", " + Amount.count(status.copyCount(), "copy"))
+                    + (status.tails().isEmpty()
+                            ? ""
+                            : ", " + Amount.count(status.tails().size(), "tail"))
                     + (status.warnings().isEmpty()
                             ? ""
                             : ", " + Amount.count(status.warnings().size(), "warning"))
@@ -70,7 +73,12 @@ public final class LinkListCommand extends StorageCommand {
 
         Record fields() {
             record Health(
-                    String role, long epoch, long copies, List<String> warnings, Map<String, String> troubledSites) {}
+                    String role,
+                    long epoch,
+                    long copies,
+                    int tailCount,
+                    List<String> warnings,
+                    Map<String, String> troubledSites) {}
             record Fields(
                     String name,
                     boolean isRunning,
@@ -82,6 +90,7 @@ public final class LinkListCommand extends StorageCommand {
                             status.role().label(),
                             status.epoch(),
                             status.copyCount(),
+                            status.tails().size(),
                             status.warnings(),
                             troubledSites());
             return new Fields(name, isRunning, health, error);

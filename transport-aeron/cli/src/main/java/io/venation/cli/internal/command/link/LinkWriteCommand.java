@@ -15,6 +15,7 @@ import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamContent;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
+import io.venation.link.InputReplay;
 import io.venation.link.LinkMessageWriter;
 import io.venation.link.internal.write.ByteWriter;
 import io.venation.link.internal.write.MessageWriter;
@@ -71,7 +72,8 @@ public final class LinkWriteCommand extends StorageCommand {
             names = "--positions",
             description =
                     "Each message has a rising position: a number and a tab, space or colon before the line, or 8"
-                            + " bytes after the length. Messages up to the last position of the journal are skipped, so a replay writes each once.")
+                            + " bytes after the length. Messages up to the last position of the journal are skipped, so a replay writes each once."
+                            + " The command fails if they differ from those of the journal.")
     private boolean hasPositions;
 
     @Option(
@@ -165,10 +167,11 @@ public final class LinkWriteCommand extends StorageCommand {
     private void write(final boolean hasMessages, final AeronStream stream) throws IOException {
         final WriterOptions options = WriterOptions.ofProgram(acknowledgement, keep.retention());
         if (hasMessages) {
-            try (MessageWriter writer = MessageWriter.open(directory, options, compression, messages.limits())) {
+            try (MessageWriter writer = MessageWriter.open(directory, options, compression, messages.limits());
+                    InputReplay replay = new InputReplay(directory, writer.recovered.position(), messages.limits())) {
                 final GapReporter gaps = new GapReporter(this, writer);
                 final MessageSource source =
-                        stream == null ? pipe(writer, gaps) : new AeronSource(this, directory, stream, gaps);
+                        stream == null ? pipe(writer, gaps, replay) : new AeronSource(this, directory, stream, gaps);
                 new MessageWriting(this, writer, source, gaps).run(printsAcknowledged, timeout);
             }
         } else {
@@ -179,12 +182,14 @@ public final class LinkWriteCommand extends StorageCommand {
         }
     }
 
-    private MessageSource pipe(final MessageWriter writer, final GapReporter gaps) throws IOException {
+    private MessageSource pipe(final MessageWriter writer, final GapReporter gaps, final InputReplay replay)
+            throws IOException {
         SessionFile.settle(directory, writer.recovered.number(), gaps);
         return new PipeSource(
                 console(),
                 new MessageInput(console().in(), messages.isFramed(), hasPositions, writer.maxLength),
-                writer.recovered.position());
+                writer.recovered.position(),
+                replay);
     }
 
     /** The writers check this too, but without the names of the options. */

@@ -3,7 +3,7 @@ package io.venation.cli.internal.command.link;
 import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Amount;
-import io.venation.link.LinkMessageWriter;
+import io.venation.link.InputReplay;
 import io.venation.seal.ResultCode;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -19,12 +19,14 @@ final class PipeSource implements MessageSource {
     private final Console console;
     private final MessageInput input;
     private final long recoveredPosition;
+    private final InputReplay replay;
     private long skippedCount;
 
-    PipeSource(final Console console, final MessageInput input, final long recoveredPosition) {
+    PipeSource(final Console console, final MessageInput input, final long recoveredPosition, final InputReplay replay) {
         this.console = console;
         this.input = input;
         this.recoveredPosition = recoveredPosition;
+        this.replay = replay;
     }
 
     @Override
@@ -32,7 +34,7 @@ final class PipeSource implements MessageSource {
         Signals.closeOnRequest(console.in());
         while (fill()) {
             while (input.next()) {
-                if (input.position() != LinkMessageWriter.NO_POSITION && input.position() <= recoveredPosition) {
+                if (replay.skips(input.buffer(), input.offset(), input.length(), input.position())) {
                     skippedCount++;
                 } else if (!offer(journal)) {
                     return;
@@ -40,6 +42,7 @@ final class PipeSource implements MessageSource {
             }
             journal.endBatch();
         }
+        replay.finish();
         if (input.pendingLength() > 0 && !journal.hasEnded()) {
             console.error(
                     "interrupted: an incomplete message of " + Amount.of(input.pendingLength()) + " was not written");

@@ -198,6 +198,7 @@ final class LinkMessagesCommandTest {
         assertEquals(
                 Map.of("messages", 1, "bytes", 1, "skipped", 2, "next", 3, "position", 9),
                 JSON.std.mapFrom(out("write --lines --positions --json", "0:a\n2: b\n9 c\n")));
+        assertEnds(1, "has another message at position 2", run("write --lines --positions", "2 rotated\n10 d\n"));
         assertEquals("a\n b\nc\n", out("read"));
     }
 

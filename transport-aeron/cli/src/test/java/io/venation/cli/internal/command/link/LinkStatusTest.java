@@ -13,6 +13,7 @@ import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SavedTail;
 import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.StreamStatus;
@@ -20,6 +21,7 @@ import io.venation.metrics.Metric;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.channels.Pipe;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -97,11 +99,25 @@ final class LinkStatusTest {
         assertContains(
                 "warning: this site lacks 1,000 messages in 4 frames that site-a had",
                 site.run("promote --force", "").err());
-        site.write("write --lines", "b");
+        final CommandRun waiting = site.run("write --lines --timeout 0.1s", "b\n");
+        assertEquals(1, waiting.exitCode());
+        assertContains("from 1 to 1 are written, but not acknowledged", waiting.err());
         final String status = site.out("status");
         assertContains("original in epoch 1", status);
         assertContains("warning: site-a has not seen epoch 1", status);
         assertContains("warning: site-c has not seen epoch 1", status);
+    }
+
+    @Test
+    void shouldShowATailUntilItIsDeleted() throws IOException {
+        site.write("write --lines", "a");
+        final Path tail = Files.createDirectory(SavedTail.path(site.directory(), 1));
+        assertContains("warning: a rewind has moved messages out of the stream, into the tail " + tail, site.out("status"));
+        assertContains("1 tail, 1 warning", site.out("list"));
+        assertEquals(1, StatusJson.sum(site.status(), Metric.LINK_TAILS));
+        Files.delete(tail);
+        assertEquals(List.of(), site.status().get("warnings"));
+        assertEquals(0, StatusJson.sum(site.status(), Metric.LINK_TAILS));
     }
 
     @Test
