@@ -146,6 +146,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The consumer {{ $labels.consumer }} at {{ $labels.instance }} is more than an hour behind."
+      - alert: VenationLinkCredentials
+        expr: venation_link_credential_warnings > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} expires soon or has expired, or a changed file of credentials is invalid. `venation link status` names it."
       - alert: VenationLinkTimeAhead
         expr: venation_link_time_ahead_seconds > 10
         for: 5m

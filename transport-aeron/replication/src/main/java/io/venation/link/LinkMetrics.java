@@ -10,6 +10,7 @@ import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.Timing;
 import io.venation.journal.internal.Watermark;
+import io.venation.link.internal.CredentialWatch;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Metrics;
@@ -44,6 +45,9 @@ public record LinkMetrics(Path directory) implements Metrics.Source {
             addTiming(samples, Metric.LINK_FSYNC_SECONDS, control, Timing.FSYNC);
             addTiming(samples, Metric.LINK_COMMIT_SECONDS, control, Timing.COMMIT);
             addStream(samples, status, nowMs);
+            samples.add(
+                    Metric.LINK_CREDENTIAL_WARNINGS,
+                    CredentialWatch.warningsOf(directory).size());
             addMembers(samples, control.state());
             addNotes(samples, GapNote.list(directory, control));
             addConsumers(samples, control);

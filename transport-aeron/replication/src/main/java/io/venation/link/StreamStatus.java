@@ -13,6 +13,7 @@ import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.journal.internal.Watermark;
+import io.venation.link.internal.CredentialWatch;
 import io.venation.link.internal.write.MessageWriter;
 import java.io.IOException;
 import java.nio.file.FileSystems;
@@ -192,6 +193,7 @@ public record StreamStatus(
             }
             sites.forEach(site -> addWarnings(warnings, site, state));
             addConsumerWarnings(warnings, directory, control);
+            warnings.addAll(CredentialWatch.warningsOf(directory));
             if (aheadMs > MessageWriter.CLOCK_TOLERANCE_MS) {
                 warnings.add(MessageWriter.clockWarning(aheadMs));
             }

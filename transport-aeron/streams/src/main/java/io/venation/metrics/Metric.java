@@ -39,6 +39,9 @@ public enum Metric {
     LINK_FAILOVER_PAUSED("failover paused", "1 while the operator has paused automatic failover, else 0."),
     LINK_GAPS("recorded gaps", "Gaps that an operator has recorded in the last 64 epochs."),
     LINK_TAILS("tails", "Directories with messages that a rewind has removed, until an operator deletes them."),
+    LINK_CREDENTIAL_WARNINGS(
+            "warnings about credentials",
+            "Certificates that expire soon or have expired, and changed files of credentials that are invalid."),
     LINK_GAP_NOTES("notes of gaps", "Notes in the journal about certain or possible gaps in the input of the writer."),
     LINK_TIME_AHEAD_SECONDS("time ahead", "By how much the time of the last message is ahead of the clock."),
     LINK_UNREPLICATED_DELETED_TOTAL("deleted unreplicated", "Messages that were deleted before a site had them."),

@@ -140,7 +140,7 @@ final class Feed {
                     "the frames before " + durable + " differ between source and sink, although each is valid");
         }
         source.onPing(report.timeNs());
-        watermark.onReport(report.wantsWatermark() == BooleanType.T, report.timeNs());
+        watermark.onReport(report.timeNs());
         sinkDurable = durable;
         repair.peer(durable, isTrusted ? Long.MAX_VALUE : 0);
         stream.alone.onHeard(peer.name);

@@ -1,17 +1,14 @@
 package io.venation.link.internal.source;
 
 import io.venation.journal.JournalControl;
-import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Watermark;
 
 /**
- * Tracks what a sink knows of the {@link Watermark}. A sink that asks for it gets each change at once, and others get it with the regular
- * beats. One thread: that of the source.
+ * Tracks what a sink knows of the {@link Watermark}. The sink gets each change at once. One thread: that of the source.
  */
 final class WatermarkNews {
     private final JournalControl control;
     private final long sinkTag;
-    private boolean isWanted;
     private long announced;
 
     /** Whether the sink may still count each durable frame. */
@@ -26,24 +23,19 @@ final class WatermarkNews {
     }
 
     boolean isDue() {
-        return isWanted && Watermark.toAnnounce(control, sinkTag) != announced;
+        return Watermark.toAnnounce(control, sinkTag) != announced;
     }
 
     /** Returns the value for a beat. */
     long announce(final long nowNs) {
-        final long readable = control.readable(); // first, because a later writer can require more sites
         withdrawnNs = announced == Watermark.ALL ? nowNs : withdrawnNs;
-        announced = Math.min(Watermark.toAnnounce(control, sinkTag), isWanted ? Watermark.ALL : readable);
+        announced = Watermark.toAnnounce(control, sinkTag);
         mayCountAll |= announced == Watermark.ALL;
         return announced;
     }
 
     /** Takes a report of the sink, with the time of the beat that it answers, or 0. */
-    void onReport(final boolean wantsWatermark, final long beatNs) {
-        if (wantsWatermark && !isWanted) {
-            isWanted = true;
-            control.set(Gauge.WANTS_WATERMARK, 1); // a relay asks its own source
-        }
+    void onReport(final long beatNs) {
         mayCountAll &= announced == Watermark.ALL || beatNs == 0 || beatNs - withdrawnNs < 0;
     }
 
