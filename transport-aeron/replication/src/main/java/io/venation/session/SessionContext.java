@@ -3,6 +3,7 @@ package io.venation.session;
 import io.aeron.Aeron;
 import io.venation.aeron.StreamTotals;
 import io.venation.aeron.internal.encryption.ChannelKeys;
+import io.venation.aeron.internal.stream.ChannelPolicy;
 import io.venation.hashing.FrameKernels;
 import java.security.SecureRandom;
 import java.util.random.RandomGenerator;
@@ -17,7 +18,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * @param clock   nanoseconds.
  * @param random  creates session ids. If other processes can guess them, they can disturb a session on IPC.
  * @param nodes   authenticates the peers of UDP sessions and encrypts these; null to do neither.
- * @param isOpen  whether sessions without keys may leave this machine.
+ * @param isOpen  whether sessions without keys may leave this machine, or use UDP through an external driver.
  * @param totals  receives the counters of all streams of frames; null if nothing reads them.
  */
 public record SessionContext(
@@ -74,7 +75,7 @@ public record SessionContext(
     /**
      * Returns whether the sessions at an endpoint use no keys.
      *
-     * @throws IllegalArgumentException if they would leave this machine, and {@link #isOpen} is false.
+     * @throws IllegalArgumentException if they would leave this machine or be open to its other users, and {@link #isOpen} is false.
      */
     boolean hasNoKeys(final SessionEndpoint endpoint) {
         if (nodes != null && !endpoint.isIpc()) {
@@ -82,6 +83,7 @@ public record SessionContext(
         }
         if (!isOpen) {
             ChannelKeys.requireProtected(endpoint.controlChannel());
+            new ChannelPolicy(false).checkDriver(aeron, endpoint.controlChannel());
         }
         return true;
     }

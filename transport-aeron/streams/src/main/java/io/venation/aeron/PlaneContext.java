@@ -529,7 +529,8 @@ public final class PlaneContext implements Cloneable {
 
     /**
      * Returns whether channels to and from other machines may be open to everyone there. Otherwise the plane refuses
-     * them, unless they are encrypted with {@code ChannelKeys}.
+     * them, unless they are encrypted with {@code ChannelKeys}. On loopback, a plane that is not open exchanges datagrams
+     * only with its own user and root. It refuses UDP through an external driver, which cannot check that.
      *
      * @return false by default.
      */

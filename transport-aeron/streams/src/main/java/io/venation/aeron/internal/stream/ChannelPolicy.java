@@ -1,8 +1,11 @@
 package io.venation.aeron.internal.stream;
 
+import io.aeron.Aeron;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.venation.aeron.internal.encryption.EndpointKeys;
+import io.venation.aeron.internal.path.NetworkPaths;
+import io.venation.aeron.internal.socket.LocalUsers;
 import io.venation.security.internal.HostAddresses;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -23,6 +26,23 @@ public record ChannelPolicy(boolean isOpen) {
     public void check(final String channel) {
         if (!isOpen && !hasOnlyAddedDestinations(ChannelUri.parse(channel))) {
             requireProtected(channel);
+        }
+    }
+
+    /** Lets a plane's own driver serve the users of this machine according to {@link #isOpen}. */
+    public void applyTo(final Aeron aeron) {
+        final LocalUsers users = NetworkPaths.of(aeron).localUsers();
+        users.isOpen(isOpen);
+        users.onListener();
+    }
+
+    /** Throws {@link IllegalArgumentException} for a UDP channel if only another driver could refuse the other users of this machine. */
+    public void checkDriver(final Aeron aeron, final String channel) {
+        final ChannelUri uri = ChannelUri.parse(channel);
+        if (!isOpen && uri.isUdp() && uri.prefix().isEmpty() && !hasKeys(uri) && NetworkPaths.of(aeron) == null) {
+            throw new IllegalArgumentException(channel
+                    + ": through an external media driver, all users of this machine could read and change the stream."
+                    + " Use aeron:ipc or LatticePlane.launch, or set isOpen to true");
         }
     }
 

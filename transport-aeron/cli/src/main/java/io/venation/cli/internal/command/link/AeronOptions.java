@@ -2,7 +2,6 @@ package io.venation.cli.internal.command.link;
 
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
-import io.venation.aeron.internal.encryption.ChannelKeys;
 import java.nio.file.Path;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -29,7 +28,7 @@ final class AeronOptions {
 
     @Option(
             names = "--open",
-            description = "Allow an unencrypted Aeron channel outside loopback. Use it only in a closed network.")
+            description = "Allow a UDP channel, which is open to all users, also on loopback. Use it only in a closed network.")
     private boolean isOpen;
 
     /** Returns the stream of {@code --from-aeron}, or null if the channel is null. */
@@ -94,14 +93,10 @@ final class AeronOptions {
             throw usage(option + "=" + channel
                     + ": the command adds no destinations. Give an endpoint, or control-mode=dynamic");
         }
-        if (!isOpen) {
-            try {
-                ChannelKeys.requireProtected(channel);
-            } catch (final IllegalArgumentException e) {
-                throw usage(option + "=" + channel
-                        + ": is not encrypted, so other machines could read and change the stream."
-                        + " Use aeron:ipc or loopback, or add --open in a closed network");
-            }
+        if (!isOpen && uri.isUdp() && uri.prefix().isEmpty()) { // Aeron's driver does not check the users on loopback
+            throw usage(option + "=" + channel
+                    + ": is not encrypted, so other users and machines could read and change the stream."
+                    + " Use aeron:ipc, or add --open in a closed network");
         }
         return uri;
     }

@@ -24,9 +24,10 @@ final class AeronOptionsTest {
         "write, --stream-id 1 --from-aeron aeron:ipc --positions, 2, --positions and --from-aeron",
         "read, --stream-id 1 --to-aeron aeron:ipc --framed, 2, --framed and --to-aeron",
         "write, --stream-id 1 --from-aeron ipc, 2, must be an Aeron channel",
-        "write, --stream-id 1 --from-aeron aeron:udp?endpoint=localhost:0|reliable=false, 2, would hide",
+        "write, --stream-id 1 --from-aeron aeron:udp?endpoint=localhost:0|reliable=false --open, 2, would hide",
         "read, --stream-id 1 --to-aeron aeron-spy:aeron:udp?endpoint=localhost:0, 2, a spy cannot publish",
         "read, --stream-id 1 --to-aeron aeron:udp?control-mode=manual, 2, adds no destinations",
+        "read, --stream-id 1 --to-aeron aeron:udp?endpoint=localhost:1, 2, add --open",
         "write, --stream-id 1 --from-aeron aeron:udp?endpoint=0.0.0.0:0, 2, add --open",
         "write, --stream-id 1 --from-aeron aeron:udp?endpoint=0.0.0.0:0 --open, 1, no Aeron media driver",
         "read, --stream-id 1 --to-aeron aeron:ipc, 1, no Aeron media driver"
