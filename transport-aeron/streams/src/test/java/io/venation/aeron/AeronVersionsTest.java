@@ -109,7 +109,7 @@ final class AeronVersionsTest {
         private Application() {}
 
         public static void main(final String[] args) throws Throwable {
-            final PlaneContext context = new PlaneContext().verifyWorkers(1);
+            final PlaneContext context = new PlaneContext().isOpen(true).verifyWorkers(1);
             try (AutoCloseable _ = Boolean.getBoolean("stock.driver")
                     ? MediaDriver.launch(StockAeron.driver(Path.of(System.getProperty("aeron.dir"))))
                     : null) {

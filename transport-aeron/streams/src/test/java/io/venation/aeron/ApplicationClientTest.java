@@ -43,7 +43,7 @@ final class ApplicationClientTest {
     }
 
     private PlaneContext context() {
-        return new PlaneContext().errorHandler(errors::add);
+        return new PlaneContext().isOpen(true).errorHandler(errors::add);
     }
 
     @Test

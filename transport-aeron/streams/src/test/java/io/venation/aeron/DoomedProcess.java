@@ -54,6 +54,7 @@ final class DoomedProcess {
         final int workerCount = Integer.parseInt(arguments[5]);
         final AtomicBuffer progress = new UnsafeBuffer(IoUtil.mapExistingFile(new File(arguments[6]), "progress"));
         final LatticePlane plane = LatticePlane.connect(new PlaneContext()
+                .isOpen(true)
                 .aeronDirectoryName(arguments[0])
                 .termLength(TestStream.TERM_LENGTH)
                 .requiresContinuity(true)

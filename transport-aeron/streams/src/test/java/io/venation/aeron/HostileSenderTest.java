@@ -109,7 +109,7 @@ final class HostileSenderTest {
                     .aeronDirectoryName(directory)
                     .threadingMode(ThreadingMode.SHARED)
                     .dirDeleteOnShutdown(true));
-            subscribe(LatticePlane.connect(new PlaneContext().aeronDirectoryName(directory)));
+            subscribe(LatticePlane.connect(new PlaneContext().isOpen(true).aeronDirectoryName(directory)));
         }
         connect();
         final UnsafeBuffer first = TestStream.sealed(1, 0);

@@ -107,6 +107,7 @@ final class PlaneExamples {
         // begin external
         final PlaneContext context = new PlaneContext()
                 .aeronDirectoryName(directory) // or -Dvenation.aeron.dir=…
+                .isOpen(true) // an external driver lets all users of the machine use UDP
                 .requiresContinuity(true)
                 .claimDeadlineNs(TimeUnit.SECONDS.toNanos(1));
         try (LatticePlane plane = LatticePlane.connect(context)) {

@@ -252,6 +252,7 @@ final class ProcessDeathTest {
         driver = MediaDriver.launch(DeadClients.driverContext(folder.resolve("driver"))
                 .imageLivenessTimeoutNs(TimeUnit.SECONDS.toNanos(5)));
         plane = LatticePlane.connect(new PlaneContext()
+                .isOpen(true)
                 .aeronDirectoryName(driver.aeronDirectoryName())
                 .termLength(TestStream.TERM_LENGTH)
                 .closeTimeoutNs(0)

@@ -31,7 +31,7 @@ final class ToAeronTest extends StockDriverTest {
     private final List<String> received = new ArrayList<>();
 
     private Forked bridge(final String options) throws Exception {
-        return processes.start(words("read", "--consumer app --json --to-aeron " + options));
+        return processes.start(words("read", "--consumer app --json --open --to-aeron " + options));
     }
 
     private void write(final List<String> messages) {
