@@ -5,8 +5,8 @@ import io.venation.aeron.internal.path.LineStatus;
 import io.venation.internal.Closing;
 import io.venation.journal.FrameJournal;
 import io.venation.link.Failover;
+import io.venation.link.internal.CredentialWatch;
 import io.venation.link.internal.Environment;
-import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.EtcdArbiter;
 import io.venation.link.internal.sink.Sink;
 import io.venation.link.internal.sink.SinkStream;
@@ -15,13 +15,9 @@ import io.venation.link.internal.site.SiteStreams;
 import io.venation.link.internal.source.Source;
 import io.venation.link.internal.source.SourceStream;
 import io.venation.link.internal.wire.LinkProtocol;
-import io.venation.security.internal.HostAddresses;
 import io.venation.session.SessionContext;
 import io.venation.session.internal.Protocol;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +36,8 @@ public final class LinkAgent implements Agent, AutoCloseable {
     private final AgentTurns turns;
 
     // Each is null if the plan does not need it.
-    private Arbiter arbiter;
+    private EtcdArbiter arbiter;
+    private CredentialWatch credentials;
     private SiteStreams site;
     private Source source;
     private Sink sink;
@@ -70,11 +67,11 @@ public final class LinkAgent implements Agent, AutoCloseable {
                 server = new SourceServer(context, protocol(), plan.endpoint, source, plan.mtu, lines);
             }
         } catch (final IOException | RuntimeException e) {
-            CloseHelper.quietCloseAll(streams(), arbiter);
+            CloseHelper.quietCloseAll(credentials, streams(), arbiter);
             throw e;
         }
         turns.open(() ->
-                Closing.all(() -> CloseHelper.close(server), streams(), this::leave, () -> CloseHelper.close(arbiter)));
+                Closing.all(() -> CloseHelper.closeAll(credentials, server), streams(), this::leave, () -> CloseHelper.close(arbiter)));
     }
 
     private Protocol protocol() {
@@ -91,6 +88,10 @@ public final class LinkAgent implements Agent, AutoCloseable {
 
     private void openSite(final Environment env) throws IOException {
         final Failover failover = plan.failover;
+        final PeerList peers = new PeerList(plan);
+        plan.peers.keySet().stream()
+                .filter(peers::isOwnAddress)
+                .forEach(peer -> plan.log.accept(SiteStreams.ownAddress(peer)));
         arbiter = failover == null ? null : new EtcdArbiter(failover);
         site = new SiteStreams(
                 env,
@@ -108,15 +109,19 @@ public final class LinkAgent implements Agent, AutoCloseable {
                                 : new Arbitration.Settings(
                                         arbiter,
                                         failover.arbiter().getPath().hashCode() | 1,
-                                        failover.minInSync(),
+                                        peers.minInSync(),
                                         failover.silence().toNanos()),
                         plan.log),
                 plan.peers.keySet().stream()
-                        .filter(peer -> !isOwnAddress(peer))
+                        .filter(peer -> !peers.isOwnAddress(peer))
                         .map(peer -> new SiteStreams.Peer(
                                 peer, SessionChannel.dialer(context, protocol(), plan.peers.get(peer))))
                         .toList());
         source = site.source();
+        credentials = new CredentialWatch(plan.directories, plan.log);
+        if (arbiter != null) {
+            arbiter.addTo(credentials);
+        }
     }
 
     private void openSource(final Environment env) throws IOException {
@@ -159,25 +164,9 @@ public final class LinkAgent implements Agent, AutoCloseable {
         }
     }
 
-    /** A site recognizes its other addresses in the first report. With keys, it would refuse itself before that. */
-    private boolean isOwnAddress(final String peer) {
-        try {
-            final InetSocketAddress own = plan.endpoint == null ? null : plan.endpoint.address();
-            final InetSocketAddress other = plan.peers.get(peer).endpoint().address();
-            if (own == null || other == null || own.getPort() != other.getPort()) {
-                return false;
-            }
-            final InetAddress host = HostAddresses.resolve(other.getHostString());
-            final boolean isOwn = own.getAddress().isAnyLocalAddress()
-                    ? host.isLoopbackAddress() || NetworkInterface.getByInetAddress(host) != null
-                    : own.getAddress().equals(host);
-            if (isOwn) {
-                plan.log.accept(SiteStreams.ownAddress(peer));
-            }
-            return isOwn;
-        } catch (final IOException _) { // each attempt to connect reports it
-            return false;
-        }
+    /** Returns null for a half. */
+    public CredentialWatch credentials() {
+        return credentials;
     }
 
     /** Returns the class that decides on the roles, or null for a half. */
