@@ -18,6 +18,7 @@ import io.venation.receipt.internal.ReceiptIds;
 import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -27,8 +28,8 @@ import org.agrona.CloseHelper;
 /**
  * Reads sealed frames from a journal, while another process may write to it. Only {@link #readIntact} verifies them.
  *
- * <p>The reader needs no lock. If the writer deletes old segments, the reader keeps its open segment, and {@link #read}
- * then returns {@link #NOT_KEPT}. One thread. Allocates nothing between segments.
+ * <p>The reader needs no lock of the journal. If its open segment is deleted, it keeps that file until it has paused for one to two
+ * seconds. {@link #read} then returns {@link #NOT_KEPT}. One thread. Allocates nothing between segments.
  */
 public final class JournalReader implements AutoCloseable {
     /** The largest number of frames in one call of {@link #read}. */
@@ -47,8 +48,12 @@ public final class JournalReader implements AutoCloseable {
     /** Frames that replace those in the files, until a {@code JournalRepair} has proven them. */
     private final UnprovenReceipts unproven;
 
-    /** The open segment, or null. */
+    /** The open segment, or null. Guarded by the monitor, because {@link DeletedSegments} can close it. */
     private JournalSegment segment;
+    /** Whether the reader has needed a segment since the last {@link #releaseDeleted}. */
+    private boolean isInUse;
+    /** Whether {@link DeletedSegments} knows this reader. */
+    private boolean isWatched;
     /** The value of {@link ControlMap#fileChanges} for which the segment and the chain are valid. */
     private long fileChanges;
     /** Whether {@link #chain} contains the head before the frame {@code chain.length()}. */
@@ -255,6 +260,7 @@ public final class JournalReader implements AutoCloseable {
 
     private boolean open(final long firstSequence) throws IOException {
         noticeChanges();
+        isInUse = true;
         if (segment != null && segment.first == firstSequence) {
             return true;
         }
@@ -264,7 +270,28 @@ public final class JournalReader implements AutoCloseable {
         } catch (final NoSuchFileException e) {
             return false;
         }
+        // The files of the simulator belong to its one thread.
+        if (!isWatched && directory.getFileSystem().equals(FileSystems.getDefault())) {
+            isWatched = true;
+            DeletedSegments.watch(this);
+        }
         return true;
+    }
+
+    /** Closes a segment that is deleted or replaced, unless the reader has needed it since the last call. Any thread. */
+    synchronized void releaseDeleted() {
+        if (!isInUse && segment != null && (!hasSegment(segment.first) || isOutdated())) {
+            closeSegment();
+        }
+        isInUse = false;
+    }
+
+    private boolean isOutdated() {
+        try {
+            return fileChanges != control.hints.fileChanges();
+        } catch (final IllegalStateException _) { // the control file was closed before this reader
+            return true;
+        }
     }
 
     private void noticeChanges() {
@@ -276,7 +303,7 @@ public final class JournalReader implements AutoCloseable {
     }
 
     /** Reads everything again, because a repair or a rewind has changed or replaced files. */
-    public void reopen() {
+    public synchronized void reopen() {
         closeSegment();
         hasChain = false;
     }
@@ -328,13 +355,13 @@ public final class JournalReader implements AutoCloseable {
      * Computes the chain head before a frame from the receipts since the start of a segment. Returns null if one of them is
      * missing.
      */
-    public Digest chainHead(final long firstSequence, final long sequence) throws IOException {
+    public synchronized Digest chainHead(final long firstSequence, final long sequence) throws IOException {
         hasChain = begin(firstSequence) && advance(sequence);
         return hasChain ? Digest.read(chain.head(), 0) : null;
     }
 
     /** Does the same from a position whose chain head is known. */
-    public Digest chainHead(final ChainPosition start, final long sequence) throws IOException {
+    public synchronized Digest chainHead(final ChainPosition start, final long sequence) throws IOException {
         chain.reset(start.sequence(), start.chainHead());
         hasChain = advance(sequence);
         return hasChain ? Digest.read(chain.head(), 0) : null;
@@ -418,6 +445,10 @@ public final class JournalReader implements AutoCloseable {
     /** Releases the memory and the file of an idle reader until the next read. All addresses from this reader become invalid. */
     public synchronized void trim() {
         closeSegment();
+        if (isWatched) {
+            isWatched = false;
+            DeletedSegments.forget(this);
+        }
         frames.free();
         receipts.free();
         chain.trim();
