@@ -193,7 +193,7 @@ public final class Drill {
 
     private static List<String> read(final Path journal) throws IOException {
         final List<String> ids = new ArrayList<>();
-        try (LinkMessageReader reader = LinkMessageReader.open(journal)) {
+        try (LinkMessageReader reader = LinkMessageReader.open(journal).readUnacknowledged()) {
             reader.poll(
                     (buffer, offset, length, _) -> ids.add(buffer.getStringWithoutLengthUtf8(offset, length)),
                     Integer.MAX_VALUE);

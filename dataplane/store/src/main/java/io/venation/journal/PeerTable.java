@@ -17,8 +17,7 @@ final class PeerTable {
 
     private static final int PEER_LENGTH = PeerEntryEncoder.BLOCK_LENGTH;
 
-    /** All sites wake the threads that wait for the position of the first one. */
-    static final int SITES_WORD_OFFSET = PEERS_OFFSET + PeerEntryEncoder.durableEncodingOffset();
+    static final int SITES_WORD_OFFSET = ControlMap.SITES_WORD_OFFSET;
 
     private final ControlMap hints;
     private final MemorySegment memory;

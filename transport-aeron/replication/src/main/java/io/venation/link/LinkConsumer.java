@@ -33,7 +33,8 @@ import org.agrona.CloseHelper;
  * stream, the sequence of the next frame.
  *
  * <p>Poll the reader of {@link #messages()} or {@link #frames()}, store the results, and then {@link #commit()}. After a crash, the
- * data since the last commit is delivered again. These readers return only data that is durable at this site.
+ * data since the last commit is delivered again. These readers stop at the watermark. After their {@code readUnacknowledged()}, they
+ * return all data that is durable at this site.
  *
  * <p>A consumer belongs to one site until it is {@linkplain #share() shared}. It delays retention only if a {@link RetentionHold} names it.
  * At each site, one process at a time can open it. One thread.
@@ -154,10 +155,17 @@ public final class LinkConsumer implements AutoCloseable {
     }
 
     private long firstKept() throws IOException {
-        if (control.content() == StreamContent.BYTES) {
+        if (control.isContentDecided() && control.content() == StreamContent.BYTES) {
             return control.first();
         }
+        final long readable = control.readable();
         try (LinkMessageReader messages = LinkMessageReader.open(directory)) {
+            if (messages.lacksNumber() && messages.nextFrame() >= readable && control.first() > 0 && control.isCopy()) {
+                throw new StoreException(
+                        directory,
+                        "this copy has not received its first message, so the new consumer " + name
+                                + " has no start yet. Connect it, and try again");
+            }
             return messages.next();
         }
     }
@@ -176,7 +184,8 @@ public final class LinkConsumer implements AutoCloseable {
      * Opens a reader of messages at the committed position. The consumer closes it when it is closed or opens another one.
      *
      * @throws StoreException if the position is damaged or lies beyond the fork of a rewind. {@link #moveTo} sets another one.
-     * @throws IOException    if the journal contains a byte stream, or the disk fails.
+     * @throws IOException    if the journal contains a byte stream, the disk fails, or the consumer is new at a copy that still waits for its
+     *                        first message.
      */
     public synchronized LinkMessageReader messages(final MessageLimits limits) throws IOException {
         closeReader();
@@ -206,6 +215,9 @@ public final class LinkConsumer implements AutoCloseable {
             if (file.exists()) {
                 seek.to(requirePosition().next());
             } else {
+                if (next.getAsLong() == 0 && control.first() > 0) { // the reader can lack its first number
+                    seek.to(firstKept());
+                }
                 store(new ReadPosition(next.getAsLong(), frames.generation()));
             }
             frames.consumeFrom(requirePosition().generation());

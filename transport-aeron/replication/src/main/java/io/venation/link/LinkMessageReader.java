@@ -6,6 +6,7 @@ import io.venation.internal.CallGate;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.StreamContent;
 import io.venation.link.internal.ZstdCodec;
+import io.venation.link.internal.read.CatchUp;
 import io.venation.link.internal.read.FrameCursor;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.message.ControlledMessageHandler;
@@ -34,6 +35,9 @@ import org.slf4j.LoggerFactory;
  * <p>A handler sees only whole, verified messages, in order. The reader leaves no message out by itself: it returns a negative code
  * until the journal is repaired or the caller {@linkplain #skip() skips}. Messages that never reached the journal have no
  * numbers: {@link #onGap} reports them.
+ *
+ * <p>The reader stops at the watermark, so it delivers only acknowledged messages, unless the caller has called {@link
+ * #readUnacknowledged()}.
  *
  * <p>One thread. Allocates nothing for a message.
  */
@@ -100,6 +104,17 @@ public final class LinkMessageReader implements AutoCloseable {
             reader.close();
             throw e;
         }
+    }
+
+    /**
+     * Lets this reader also deliver the messages that are not acknowledged yet. Each failover can remove them, and give their numbers to
+     * other messages.
+     *
+     * @return this reader.
+     */
+    public LinkMessageReader readUnacknowledged() {
+        frames.limit().readsUnacknowledged(true);
+        return this;
     }
 
     /**
@@ -332,21 +347,39 @@ public final class LinkMessageReader implements AutoCloseable {
     }
 
     /**
-     * Continues at the first kept message whose {@linkplain MessageHeader#timeMs() time} is not earlier, or else at the {@link #end()}.
+     * Continues at the {@link #end()}, so that the reader gets only new messages. At a copy, the method first waits for the messages that the
+     * source has announced.
+     *
+     * @throws IOException if the disk fails, or a copy that is behind receives nothing for 10 s.
+     */
+    public void seekToEnd() throws IOException {
+        requireIdle();
+        CatchUp.await(directory, control());
+        seek(end());
+    }
+
+    /**
+     * Continues at the first kept message whose {@linkplain MessageHeader#timeMs() time} is not earlier, or else at the {@link #end()}. If a
+     * copy has no such message, the method first waits as {@link #seekToEnd()} does.
      *
      * @param timeMs ms since 1970.
-     * @throws IOException if the disk fails.
+     * @throws IOException as {@link #seekToEnd()} does.
      */
     public void seekToTime(final long timeMs) throws IOException {
-        seekToFirst();
+        requireIdle();
         try (MessageSearch search = search()) {
-            final StreamEnd before = search.endBeforeTime(timeMs);
+            if (search.endBefore(endFrame()).timeMs() < timeMs) {
+                CatchUp.await(directory, control());
+            }
+            seekToFirst();
+            final StreamEnd before = search.endBeforeTime(timeMs, endFrame());
             if (before != null && before.number() > next()) {
                 moveTo(before.number());
             }
         }
     }
 
+    /** The first kept frame tells the number of the first message, even if it is not acknowledged. */
     private void seekToFirst() throws IOException {
         requireIdle();
         frames.ignoreForks();
@@ -354,11 +387,21 @@ public final class LinkMessageReader implements AutoCloseable {
         restart(0);
         takesAnyNumber = true;
         enter();
+        final boolean readsUnacknowledged = frames.limit().readsUnacknowledged(true);
         try {
             fetch();
         } finally {
+            frames.limit().readsUnacknowledged(readsUnacknowledged);
+            if (frames.next() + frames.fetchedCount() > endFrame()) {
+                frames.discard();
+            }
             gate.leave();
         }
+    }
+
+    /** Returns whether the reader has found no message that starts, so that {@link #next()} is only a lower limit. */
+    boolean lacksNumber() {
+        return takesAnyNumber;
     }
 
     private void moveTo(final long number) throws IOException {
@@ -407,14 +450,30 @@ public final class LinkMessageReader implements AutoCloseable {
         return frames.next();
     }
 
+    /** Returns the sequence after the last frame that can be read now. */
+    public long endFrame() {
+        return frames.limit().end();
+    }
+
     /**
-     * Returns the number after the last message that can be read now. Damaged frames at the end of the journal do not count.
+     * Sleeps until more frames can be read. It can return early, but not because of an interrupt.
+     *
+     * @param endFrame  the result of {@link #endFrame()} before the last poll.
+     * @param timeoutNs longest sleep.
+     */
+    public void await(final long endFrame, final long timeoutNs) {
+        frames.limit().await(endFrame, timeoutNs);
+    }
+
+    /**
+     * Returns the number after the last message that can be read now. Damaged frames at the end of the journal do not count. A copy can be
+     * far behind, so use {@link #seekToEnd()} to pass all old messages.
      *
      * @throws IOException if the disk fails.
      */
     public long end() throws IOException {
         try (MessageSearch search = search()) {
-            return search.endBefore(frames.limit()).number();
+            return search.endBefore(endFrame()).number();
         }
     }
 

@@ -7,6 +7,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.StreamContent;
+import io.venation.link.internal.read.CatchUp;
 import io.venation.link.internal.read.FrameCursor;
 import io.venation.seal.RejectReason;
 import io.venation.store.StoreException;
@@ -21,8 +22,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>Only the receipt chain covers the length of a payload. At the end of each segment and of the journal, the reader
  * compares the head of this chain with the recorded one.
  *
- * <p>The reader returns only frames that no writer replaces, see {@link JournalControl#readable()}. One thread. Allocates
- * nothing between segments of the journal.
+ * <p>The reader stops at the watermark, so it returns only acknowledged frames, unless the caller has called {@link
+ * #readUnacknowledged()}. One thread. Allocates nothing between segments of the journal.
  */
 public final class LinkReader implements AutoCloseable {
     /**
@@ -50,6 +51,7 @@ public final class LinkReader implements AutoCloseable {
         void onFrame(long sequence, DirectBuffer buffer, int offset, int length);
     }
 
+    private final Path directory;
     private final FrameCursor frames;
     private final UnsafeBuffer payload = new UnsafeBuffer(0, 0);
     private final CallGate gate;
@@ -63,9 +65,21 @@ public final class LinkReader implements AutoCloseable {
      * @throws IOException if the directory contains no journal.
      */
     public LinkReader(final Path directory, final long from, final FrameKernels kernels) throws IOException {
+        this.directory = directory;
         frames = new FrameCursor(directory, StreamContent.BYTES, kernels);
         frames.moveTo(from);
         gate = new CallGate(frames::close);
+    }
+
+    /**
+     * Lets this reader also deliver the frames that are not acknowledged yet, up to {@link JournalControl#readable()}. Each failover can
+     * remove them, and give their sequences to other frames.
+     *
+     * @return this reader.
+     */
+    public LinkReader readUnacknowledged() {
+        frames.limit().readsUnacknowledged(true);
+        return this;
     }
 
     /**
@@ -149,6 +163,36 @@ public final class LinkReader implements AutoCloseable {
     public void seek(final long sequence) {
         frames.ignoreForks();
         frames.moveTo(sequence);
+    }
+
+    /**
+     * Continues at the {@link #end()}, so that the reader gets only new frames. At a copy, the method first waits for the frames that the
+     * source has announced.
+     *
+     * @throws IOException if a copy that is behind receives nothing for 10 s.
+     */
+    public void seekToEnd() throws IOException {
+        CatchUp.await(directory, control());
+        seek(end());
+    }
+
+    /**
+     * Returns the sequence after the last frame that can be read now.
+     *
+     * @return ≥ 0.
+     */
+    public long end() {
+        return frames.limit().end();
+    }
+
+    /**
+     * Sleeps until more frames can be read. It can return early, but not because of an interrupt.
+     *
+     * @param end       the result of {@link #end()} before the last poll.
+     * @param timeoutNs longest sleep.
+     */
+    public void await(final long end, final long timeoutNs) {
+        frames.limit().await(end, timeoutNs);
     }
 
     /**

@@ -191,7 +191,8 @@ public final class Cursor implements AutoCloseable {
             return false;
         }
         origin = present;
-        reader = LinkMessageReader.open(log.directory, log.settings.limits());
+        reader = LinkMessageReader.open(log.directory, log.settings.limits())
+                .readUnacknowledged(); // the cursor applies the watermark together with its epoch
         Position valid = null;
         try {
             valid = log.check(position(), reader.control());

@@ -11,14 +11,17 @@ import io.venation.link.LinkConsumer;
 import io.venation.link.LinkMessageReader;
 import io.venation.link.StreamStatus;
 import io.venation.link.internal.aeron.LinkThread;
+import io.venation.link.internal.read.CatchUp;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.scrub.Verification;
 import io.venation.link.internal.site.Promotion;
 import io.venation.link.internal.site.Repairs;
+import io.venation.link.internal.write.Originals;
 import io.venation.message.MessageAttributes.Header;
 import io.venation.message.internal.StreamEnd;
 import io.venation.store.StoreException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -232,29 +235,36 @@ public final class Log {
     }
 
     /**
-     * Returns the position of the oldest message that this site keeps, or {@link Position#START} if it does not have the stream yet.
+     * Returns the position of the oldest message that this site keeps. At a new site, it waits until a peer has sent that message.
      *
-     * @throws IOException if the disk fails.
+     * @throws IOException if the disk fails, the thread is interrupted, or nothing arrives within the site's timeout.
      */
     public Position first() throws IOException {
-        requireOpen();
-        if (keeper.findControl() == null) {
-            return Position.START;
+        final JournalControl control = awaitJournal();
+        final Position first = firstKept();
+        if (first.number() > 0 || control.first() == 0) {
+            return first;
         }
+        CatchUp.await(directory, control, settings.timeoutNs(), this::requireOpen); // only a frame tells the number
+        return firstKept();
+    }
+
+    private Position firstKept() throws IOException {
         try (LinkMessageReader reader = LinkMessageReader.open(directory, settings.limits())) {
             return Position.of(reader.control().state(), reader.next());
         }
     }
 
     /**
-     * Returns the position after the last acknowledged message at this site, or {@link Position#START} if it does not have the stream yet.
+     * Returns the position after the last acknowledged message at this site. A new site first waits for the stream, and a copy waits for the
+     * messages that its source has announced. So a cursor from this position does not get the backlog of a copy.
      *
-     * @throws IOException if the disk fails.
+     * @throws IOException if the disk fails, the thread is interrupted, or nothing arrives within the site's timeout.
      */
     public Position end() throws IOException {
-        requireOpen();
-        final JournalControl control = keeper.findControl();
-        while (control != null) {
+        final JournalControl control = awaitJournal();
+        CatchUp.await(directory, control, settings.timeoutNs(), this::requireOpen);
+        while (true) {
             final Position end = Position.of(control.state(), 0)
                     .at(MessageSearch.endBefore(directory, control, Watermark.of(control))
                             .number());
@@ -262,7 +272,21 @@ public final class Log {
                 return end;
             }
         }
-        return Position.START;
+    }
+
+    private JournalControl awaitJournal() throws IOException {
+        final long deadlineNs = System.nanoTime() + settings.timeoutNs();
+        try {
+            long seen = keeper.changes.count();
+            while (!isClosed && keeper.findControl() == null && keeper.changes.await(seen, deadlineNs)) {
+                requireRunning();
+                seen = keeper.changes.count();
+            }
+        } catch (final InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException(directory + ": interrupted while this site waited for the stream");
+        }
+        return requireJournal();
     }
 
     /**
@@ -344,7 +368,7 @@ public final class Log {
      */
     public void continueAlone() throws IOException, InterruptedException {
         if (settings.acknowledgement() instanceof Acknowledgement.Replicated
-                && !settings.acknowledgement().equals(Acknowledgement.IN_SYNC)) {
+                && !Originals.followsSet(settings.acknowledgement())) {
             throw new IllegalStateException(
                     directory + ": cannot continue alone, because the builder's acknowledgement needs another site");
         }

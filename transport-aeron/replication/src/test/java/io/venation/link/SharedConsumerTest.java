@@ -139,7 +139,7 @@ final class SharedConsumerTest extends LinkSites {
         agree("a", "b", 0);
         write("a", texts("lost", 4));
         try (LinkConsumer consumer = open("a")) {
-            final LinkReader reader = consumer.frames();
+            final LinkReader reader = consumer.frames().readUnacknowledged();
             assertEquals(7, drain(reader).size());
             consumer.commit();
             takeOver("b");
@@ -160,7 +160,7 @@ final class SharedConsumerTest extends LinkSites {
         shareAt("a", 3);
         agree("a", "b", 3);
         try (LinkConsumer consumer = open("b")) {
-            final LinkMessageReader reader = consumer.messages();
+            final LinkMessageReader reader = consumer.messages().readUnacknowledged();
             final List<Long> numbers = new ArrayList<>();
             final MessageHandler handler = (_, _, _, header) -> numbers.add(header.number());
             assertEquals(0, reader.poll(handler, 10));

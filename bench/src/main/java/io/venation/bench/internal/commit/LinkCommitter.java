@@ -75,7 +75,7 @@ final class LinkCommitter implements Committer {
 
     @Override
     public long storedCount() throws IOException {
-        try (LinkMessageReader reader = LinkMessageReader.open(copy)) {
+        try (LinkMessageReader reader = LinkMessageReader.open(copy).readUnacknowledged()) {
             reader.seek(storedCount);
             for (int count = 1; count > 0; storedCount += Math.max(0, count)) {
                 count = reader.poll((_, _, _, _) -> {}, Integer.MAX_VALUE);

@@ -132,7 +132,7 @@ final class LinkDelay {
 
     private static long[] read(final Path directory, final int frameCount) throws IOException {
         final long[] delaysNs = new long[frameCount];
-        try (LinkReader reader = new LinkReader(directory, 0, Kernels.select())) {
+        try (LinkReader reader = new LinkReader(directory, 0, Kernels.select()).readUnacknowledged()) {
             System.err.println("reading");
             while (reader.next() < frameCount) {
                 final int count = reader.poll((sequence, buffer, offset, length) ->

@@ -137,7 +137,7 @@ final class Switchovers implements AutoCloseable {
     /** Fails unless a journal has all acknowledged messages. */
     private void check(final Path journal) throws IOException {
         final long[] foundCount = {0};
-        try (LinkMessageReader reader = LinkMessageReader.open(journal)) {
+        try (LinkMessageReader reader = LinkMessageReader.open(journal).readUnacknowledged()) {
             int count = 1;
             while (count > 0) {
                 count = reader.poll(

@@ -65,6 +65,9 @@ public final class ControlMap implements AutoCloseable {
     private static final long LONGEST_AGE_MS = 86_400_000;
 
     public static final int PEERS_OFFSET = 8_192;
+    /** All sites wake the threads that wait for the position of the first one. */
+    public static final int SITES_WORD_OFFSET = PEERS_OFFSET + PeerEntryEncoder.durableEncodingOffset();
+
     private static final int TIMES_OFFSET = PEERS_OFFSET + PEER_LIMIT * PeerEntryEncoder.BLOCK_LENGTH;
     public static final int TIME_COUNT = 65_536;
     public static final int LENGTH = TIMES_OFFSET + TIME_COUNT * Long.BYTES;

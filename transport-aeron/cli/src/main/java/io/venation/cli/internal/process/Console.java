@@ -92,6 +92,11 @@ public final class Console {
         }
     }
 
+    /** Returns whether standard output is that of the process. */
+    boolean isOfProcess() {
+        return out instanceof FileOutputStream;
+    }
+
     /** Makes standard output durable if it is a regular file. */
     public void force() {
         try {

@@ -130,7 +130,8 @@ public final class LinkStatusText {
                 List<Consumer> consumers) {}
         final List<GapNote> notes = GapNote.list(directory, control);
         final boolean hasMessages = control.content() == StreamContent.MESSAGES;
-        try (LinkMessageReader reader = hasMessages ? LinkMessageReader.open(directory) : null) {
+        try (LinkMessageReader reader =
+                hasMessages ? LinkMessageReader.open(directory).readUnacknowledged() : null) {
             return new Content(
                     notes.size(),
                     latest(notes).stream()

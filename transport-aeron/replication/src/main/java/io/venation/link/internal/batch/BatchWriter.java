@@ -89,8 +89,9 @@ public final class BatchWriter {
 
     private void recover(final Path directory) throws IOException {
         try (MessageSearch search = new MessageSearch(directory, control, Kernels.select());
-                LinkMessageReader reader =
-                        LinkMessageReader.open(directory, MessageLimits.of(MessageLimits.DEFAULT_MAX_LENGTH))) {
+                LinkMessageReader reader = LinkMessageReader.open(
+                                directory, MessageLimits.of(MessageLimits.DEFAULT_MAX_LENGTH))
+                        .readUnacknowledged()) {
             final long end = writer.recovered.sequence();
             final long first = Math.max(0, end - control.header().segmentFrames());
             for (long sequence = first; sequence < end; sequence++) {

@@ -10,6 +10,7 @@ import io.venation.link.internal.wire.Provenance;
 import io.venation.link.internal.wire.SiteFacts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.UUID;
@@ -27,6 +28,11 @@ public final class OwnSite {
     public OwnSite(final Path directory, final JournalControl control) {
         this.directory = directory;
         this.control = control;
+    }
+
+    /** Returns whether a link has given a directory an id. */
+    public static boolean exists(final Path directory) {
+        return Files.exists(SiteFile.path(directory, 0)) || Files.exists(SiteFile.path(directory, 1));
     }
 
     /** Allocates nothing while the files are unchanged. */

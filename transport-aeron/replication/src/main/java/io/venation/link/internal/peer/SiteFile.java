@@ -43,9 +43,13 @@ record SiteFile(long commit, UUID streamId, SiteFacts facts, Original original, 
         static final Original NONE = new Original(SiteFacts.NO_ID, "", Trust.NO_KEY, false);
     }
 
+    static Path path(final Path directory, final int index) {
+        return directory.resolve("site-" + index);
+    }
+
     /** Returns null if the file is missing or damaged. */
     static SiteFile read(final Path directory, final int index) throws IOException {
-        final Path path = directory.resolve("site-" + index);
+        final Path path = path(directory, index);
         final ByteBuffer buffer = ByteBuffer.allocate(LENGTH_LIMIT);
         try (FileChannel file = StoreFiles.open(path, StandardOpenOption.READ)) {
             StoreFiles.read(file, buffer, 0);
@@ -94,7 +98,7 @@ record SiteFile(long commit, UUID streamId, SiteFacts facts, Original original, 
             }
             StoreFiles.PLAIN.force(pending, file);
         }
-        Files.move(pending, directory.resolve("site-" + index), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(pending, path(directory, index), StandardCopyOption.ATOMIC_MOVE);
         StoreFiles.PLAIN.forceDirectory(directory);
     }
 

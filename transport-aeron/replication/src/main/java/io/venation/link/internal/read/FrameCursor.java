@@ -40,6 +40,7 @@ public final class FrameCursor implements AutoCloseable {
     private final StreamContent content;
     private final Path directory;
     private final JournalControl control;
+    private final ReadLimit limit;
     private final JournalReader journal;
     private final FrameVerifier verifier;
     /** Contains the receipts of the verified frames if its length is {@link #next} at the end of a batch. */
@@ -66,7 +67,6 @@ public final class FrameCursor implements AutoCloseable {
     private long generation;
 
     private long checkedNs = System.nanoTime();
-    private boolean readsOnlyDurable;
 
     /** Null unless the reader belongs to a shared consumer. */
     private SharedReading shared;
@@ -81,6 +81,7 @@ public final class FrameCursor implements AutoCloseable {
         control = JournalControl.open(directory);
 
         generation = control.generation();
+        limit = new ReadLimit(directory, control);
         journal = new JournalReader(directory, control, kernels);
         verifier = new FrameVerifier(kernels, control.header().suite());
         chain = new ReceiptChain(kernels);
@@ -92,18 +93,18 @@ public final class FrameCursor implements AutoCloseable {
             return isRewound() ? REWOUND : fetchedCount();
         }
         if (next >= end) {
-            end = readsOnlyDurable ? control.copyDurable(endHead) : control.copyReadable(endHead);
+            end = limit.copyRecorded(endHead);
         }
-        final long limit = limit();
+        final long allowedEnd = limit.end();
         requireContent();
         if (next == verifiedEnd
-                && next < limit
+                && next < allowedEnd
                 && next % control.header().segmentFrames() == 0
                 && chain.length() != next) {
             final SegmentHeader after = journal.segmentHeader(next);
             chainPassedFrames(after == null ? null : after.chainHead());
         }
-        final int count = journal.read(next, end > next ? Math.min(end, limit) : limit);
+        final int count = journal.read(next, end > next ? Math.min(end, allowedEnd) : allowedEnd);
         if (isRewound()) {
             return REWOUND;
         }
@@ -165,7 +166,7 @@ public final class FrameCursor implements AutoCloseable {
     /** Returns whether the next frame was durable here, and has not been fetched again. */
     private boolean lacksEnd() {
         final long expected = control.expectedEnd(); // before the limit, which a writer raises first
-        return next < expected && next >= limit();
+        return next < expected && next >= limit.storedEnd();
     }
 
     /** The first writer decides the content, and can start after the reader. */
@@ -301,8 +302,8 @@ public final class FrameCursor implements AutoCloseable {
             moveTo(control.expectedEnd());
             return;
         }
-        final boolean isMissing =
-                index == verifiedCount && journal.read(next, Math.min(next + 1, limit())) == JournalReader.NOT_KEPT;
+        final boolean isMissing = index == verifiedCount
+                && journal.read(next, Math.min(next + 1, limit.storedEnd())) == JournalReader.NOT_KEPT;
         moveTo(isMissing ? journal.nextKept(next) : next + 1);
     }
 
@@ -349,7 +350,7 @@ public final class FrameCursor implements AutoCloseable {
     }
 
     /** Drops all that the cursor has read ahead. */
-    private void discard() {
+    public void discard() {
         index = verifiedCount;
         verifiedEnd = -1;
         chainedSegment = -1;
@@ -363,7 +364,7 @@ public final class FrameCursor implements AutoCloseable {
      * after a take-over, other data has their numbers.
      */
     public void consumeFrom(final long storedGeneration) {
-        readsOnlyDurable = true;
+        limit.requireDurable();
         generation = storedGeneration;
         discard();
     }
@@ -375,9 +376,8 @@ public final class FrameCursor implements AutoCloseable {
         return shared;
     }
 
-    /** Returns the end of the frames that the cursor may read. */
-    public long limit() {
-        return readsOnlyDurable ? control.durable() : control.readable();
+    public ReadLimit limit() {
+        return limit;
     }
 
     public long next() {

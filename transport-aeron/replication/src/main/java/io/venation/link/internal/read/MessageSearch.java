@@ -121,10 +121,10 @@ public final class MessageSearch implements AutoCloseable {
         return frame == null ? end : frame.sequence();
     }
 
-    /** Returns the end of the last intact frame that was packed before a time, or null. */
-    public StreamEnd endBeforeTime(final long timeMs) throws IOException {
-        final Frame before = search(frame -> frame.end().timeMs() >= timeMs, control.readable())
-                .before();
+    /** Returns the end of the last intact frame before a sequence that was packed before a time, or null. */
+    public StreamEnd endBeforeTime(final long timeMs, final long end) throws IOException {
+        final Frame before =
+                search(frame -> frame.end().timeMs() >= timeMs, end).before();
         return before == null ? null : before.end();
     }
 

@@ -1,6 +1,5 @@
 package io.venation.link.internal.sim;
 
-import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.GapNote;
 import io.venation.link.LinkConsumer;
@@ -51,6 +50,8 @@ final class ReaderProgram extends Program {
 
     private final boolean isConsumer;
 
+    private boolean readsUnacknowledged;
+
     private LinkConsumer consumer;
     private LinkMessageReader reader;
     private Message last;
@@ -69,6 +70,7 @@ final class ReaderProgram extends Program {
         super(world, host, consumed == null ? "reader" : consumed.isShared ? "shared consumer" : "consumer");
         isConsumer = consumed != null;
         memory = isConsumer ? consumed : new Memory(false);
+        readsUnacknowledged = world.nowMs() % 2 == 0; // both kinds of readers, without a random number
     }
 
     @Override
@@ -98,8 +100,8 @@ final class ReaderProgram extends Program {
             memory.isWarned = mayStartLate();
         }
         reader.onGap(this::onGap);
-        if (!world.producers.isEmpty()) {
-            reader.control().set(Gauge.WANTS_WATERMARK, 1);
+        if (readsUnacknowledged) {
+            reader.readUnacknowledged();
         }
     }
 
@@ -132,6 +134,7 @@ final class ReaderProgram extends Program {
                 && !mount.isKilled()
                 && world.nowMs() >= site.hiddenUntilMs
                 && site.exceeds(reader.next())
+                && (readsUnacknowledged || Watermark.of(reader.control()) >= reader.control().readable())
                 && !keepsNoFrame()) {
             world.fail(this + " ends at " + reader.next() + " of " + site.count() + " messages, without an error");
         }
@@ -219,7 +222,7 @@ final class ReaderProgram extends Program {
             memory.skipped.set(message.previous.id);
         }
         checkNote(message);
-        if (!world.producers.isEmpty() && header.receipt().sequence() < Watermark.of(reader.control())) {
+        if (!readsUnacknowledged || header.receipt().sequence() < Watermark.of(reader.control())) {
             world.audit.onBelowWatermark(host, message);
         }
         world.audit.expose(message);
@@ -229,8 +232,9 @@ final class ReaderProgram extends Program {
         obstacleCount = 0;
     }
 
-    /** Reads until the end or an error, and ends the process. */
+    /** Reads all stored messages until the end or an error, and ends the process. */
     void readAll() {
+        readsUnacknowledged = true;
         start();
         while (!isEnded() && !isAtEnd) {
             step();

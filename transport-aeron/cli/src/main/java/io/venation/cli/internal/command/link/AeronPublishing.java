@@ -69,7 +69,7 @@ final class AeronPublishing {
         this.stream = stream;
         this.reader = reader;
         this.consumer = consumer;
-        endFrame = follows ? Long.MAX_VALUE : reader.control().readable();
+        endFrame = follows ? Long.MAX_VALUE : reader.endFrame();
     }
 
     /** Publishes until the end or a signal. Returns 0, or the negative result of the reader's last poll. */
@@ -140,7 +140,7 @@ final class AeronPublishing {
     }
 
     private void publishBatch() throws IOException {
-        final long readable = reader.control().readable();
+        final long readable = reader.endFrame();
         isBackPressured = false;
         batchEndPosition = publication.position() + BATCH_LENGTH;
         final int count = reader.controlledPoll(handler, Integer.MAX_VALUE);
@@ -151,7 +151,7 @@ final class AeronPublishing {
             isAtEnd = reader.nextFrame() >= endFrame;
             pace.idle(count > 0);
         } else if (endFrame == Long.MAX_VALUE) {
-            reader.control().awaitReadable(readable, LONGEST_PAUSE_NS);
+            reader.await(readable, LONGEST_PAUSE_NS);
         } else {
             isAtEnd = true;
         }

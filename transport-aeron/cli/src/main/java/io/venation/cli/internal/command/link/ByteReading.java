@@ -2,9 +2,11 @@ package io.venation.cli.internal.command.link;
 
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.OutputQueue;
 import io.venation.cli.internal.text.Json;
 import io.venation.link.LinkReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
 import org.agrona.DirectBuffer;
@@ -12,10 +14,12 @@ import org.agrona.DirectBuffer;
 /** Prints a byte stream, unchanged or as JSON. */
 final class ByteReading implements StreamReading {
     private final StorageCommand command;
+    private final OutputQueue queue;
     private final LinkReader reader;
 
-    ByteReading(final StorageCommand command, final LinkReader reader) {
+    ByteReading(final StorageCommand command, final OutputQueue queue, final LinkReader reader) {
         this.command = command;
+        this.queue = queue;
         this.reader = reader;
     }
 
@@ -25,15 +29,23 @@ final class ByteReading implements StreamReading {
     }
 
     @Override
-    public void seek(final StreamPlace place) {
+    public void seek(final StreamPlace place, final Wait catchUp) throws IOException {
         reader.seek(
                 switch (place) {
                     case StreamPlace.Numbered(final long number) -> number;
                     case StreamPlace.First _ -> reader.control().first();
-                    case StreamPlace.End _ -> end();
+                    case StreamPlace.End _ -> {
+                        catchUp.run();
+                        yield end();
+                    }
                     case StreamPlace.Timed _ ->
                         throw new CommandFailure("a byte stream has no times. Give the sequence of a frame");
                 });
+    }
+
+    @Override
+    public void readUnacknowledged() {
+        reader.readUnacknowledged();
     }
 
     @Override
@@ -44,14 +56,13 @@ final class ByteReading implements StreamReading {
     private void onFrame(final long sequence, final DirectBuffer buffer, final int offset, final int length) {
         final byte[] payload = new byte[length];
         buffer.getBytes(offset, payload);
-        if (command.json()) {
-            record Frame(long sequence, int bytes, String data) {}
-            command.console()
-                    .line(Json.of(
-                            new Frame(sequence, length, Base64.getEncoder().encodeToString(payload))));
-        } else {
-            command.console().write(payload);
-        }
+        record Frame(long sequence, int bytes, String data) {}
+        final byte[] output = command.json()
+                ? (Json.of(new Frame(sequence, length, Base64.getEncoder().encodeToString(payload))) + '\n')
+                        .getBytes(StandardCharsets.UTF_8)
+                : payload;
+        queue.add(output.length);
+        queue.write(output, output.length);
     }
 
     @Override
@@ -93,7 +104,22 @@ final class ByteReading implements StreamReading {
 
     @Override
     public long end() {
+        return reader.end();
+    }
+
+    @Override
+    public long endFrame() {
+        return reader.end();
+    }
+
+    @Override
+    public long storedEnd() {
         return reader.control().readable();
+    }
+
+    @Override
+    public void await(final long endFrame, final long timeoutNs) {
+        reader.await(endFrame, timeoutNs);
     }
 
     @Override

@@ -3,12 +3,14 @@ package io.venation.cli.internal.command.link;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.OutputQueue;
 import io.venation.cli.internal.text.Json;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.StreamContent;
 import io.venation.link.LinkConsumer;
 import io.venation.link.LinkMessageReader;
 import io.venation.link.LinkReader;
+import io.venation.link.internal.read.CatchUp;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -75,11 +77,9 @@ public final class LinkConsumerCommand extends StorageCommand {
 
     private void place() throws IOException {
         try (JournalControl control = JournalControl.open(directory);
-                StreamReading reading = control.content() == StreamContent.MESSAGES
-                        ? new MessageReading(this, LinkMessageReader.open(directory), false)
-                        : new ByteReading(this, new LinkReader(directory, control.first(), kernels()))) {
+                StreamReading reading = open(control)) {
             if (to != null) {
-                reading.seek(to);
+                reading.seek(to, () -> CatchUp.await(directory, control));
                 final String beyond = reading.beyondEnd();
                 if (beyond != null) {
                     throw new CommandFailure(directory + ": " + beyond + ". Give a lower number, or `end`");
@@ -96,6 +96,16 @@ public final class LinkConsumerCommand extends StorageCommand {
                 }
             }
         }
+    }
+
+    private StreamReading open(final JournalControl control) throws IOException {
+        if (!control.isContentDecided()) {
+            CatchUp.await(directory, control);
+        }
+        final OutputQueue output = new OutputQueue(console());
+        return control.content() == StreamContent.MESSAGES
+                ? new MessageReading(this, directory, output, LinkMessageReader.open(directory), false)
+                : new ByteReading(this, output, new LinkReader(directory, control.first(), kernels()));
     }
 
     private void change(final LinkConsumer consumer, final long next) throws IOException {

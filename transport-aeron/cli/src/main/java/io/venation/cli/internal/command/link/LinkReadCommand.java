@@ -3,12 +3,14 @@ package io.venation.cli.internal.command.link;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.OutputQueue;
 import io.venation.cli.internal.process.Signals;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.StreamContent;
 import io.venation.link.LinkConsumer;
 import io.venation.link.LinkMessageReader;
 import io.venation.link.LinkReader;
+import io.venation.link.internal.read.CatchUp;
 import io.venation.message.MessageLimits;
 import io.venation.store.StoreException;
 import java.io.IOException;
@@ -25,6 +27,9 @@ import picocli.CommandLine.Parameters;
         name = "read",
         description = "Write the data of a stream to standard output, exactly as it was written at the first site.",
         footer = {
+            "",
+            "The command stops at the watermark, so it prints only acknowledged data. If its output is a pipe, it ends when the next program has"
+                    + " read everything.",
             "",
             "Each frame is verified. Messages are printed as lines by default. With --json, each line describes one message or"
                     + " frame and contains its data in Base64. At its end, the command prints on standard error where to continue.",
@@ -51,6 +56,12 @@ public final class LinkReadCommand extends StorageCommand {
 
     @Option(names = "--follow", description = "Wait for new data until interrupted.")
     private boolean follows;
+
+    @Option(
+            names = "--unacknowledged",
+            description =
+                    "Also read the data that is not acknowledged yet. A failover can remove it, and give its numbers to other data.")
+    private boolean readsUnacknowledged;
 
     @Option(
             names = "--consumer",
@@ -110,14 +121,15 @@ public final class LinkReadCommand extends StorageCommand {
 
     private void read(final JournalControl control, final LinkConsumer consumer) throws IOException {
         final long generation = control.generation();
-        try (StreamReading reading = open(control, consumer)) {
-            start(reading);
-            try (ReadProgress progress = new ReadProgress(console(), reading, consumer, consumerName)) {
+        final OutputQueue output = new OutputQueue(console());
+        try (StreamReading reading = open(control, consumer, output)) {
+            start(reading, control);
+            try (ReadProgress progress = new ReadProgress(console(), output, reading, consumer, consumerName)) {
                 try {
                     copy(reading, control, progress);
                 } catch (final StoreException e) {
                     if (control.generation() != generation) {
-                        progress.commit(); // otherwise a restart could continue before the fork, without the error
+                        progress.drain(); // otherwise a restart could continue before the fork, without the error
                     }
                     throw e;
                 }
@@ -132,8 +144,8 @@ public final class LinkReadCommand extends StorageCommand {
                     directory + ": contains a byte stream, not messages. Read it without " + AeronOptions.TO);
         }
         final LinkMessageReader reader = openMessages(consumer);
-        try (StreamReading reading = new MessageReading(this, reader, false)) {
-            start(reading);
+        try (StreamReading reading = new MessageReading(this, directory, new OutputQueue(console()), reader, false)) {
+            start(reading, control);
             final AeronPublishing publishing = new AeronPublishing(this, stream, reader, consumer, follows);
             final int code = publishing.run();
             if (code < 0) {
@@ -142,20 +154,31 @@ public final class LinkReadCommand extends StorageCommand {
             if (json()) {
                 console().line(publishing.json());
             }
+            reportUnacknowledged(reading);
             console().error("stopped" + ReadProgress.continuation(consumerName, reading, publishing.confirmed()));
         }
     }
 
-    private void start(final StreamReading reading) throws IOException {
+    private void start(final StreamReading reading, final JournalControl control) throws IOException {
+        if (readsUnacknowledged) {
+            reading.readUnacknowledged();
+        }
         if (from != null) {
-            reading.seek(from);
+            reading.seek(from, () -> catchUp(control));
         }
         reportBeyondEnd(reading);
     }
 
+    private void catchUp(final JournalControl control) throws IOException {
+        CatchUp.await(directory, control, follows ? Long.MAX_VALUE : CatchUp.PATIENCE_NS, Signals::require);
+    }
+
     /** The first writer decides between bytes and messages. Returns false if the command ends before that. */
     private boolean awaitFirstFrame(final JournalControl control) throws IOException {
-        if (from instanceof StreamPlace.End) {
+        if (!follows || from instanceof StreamPlace.End) {
+            catchUp(control); // a new copy is empty although its stream is not
+        }
+        if (from instanceof StreamPlace.End && !control.isContentDecided()) {
             from = null;
         }
         while (!control.isContentDecided()) {
@@ -167,16 +190,19 @@ public final class LinkReadCommand extends StorageCommand {
         return true;
     }
 
-    private StreamReading open(final JournalControl control, final LinkConsumer consumer) throws IOException {
+    private StreamReading open(final JournalControl control, final LinkConsumer consumer, final OutputQueue output)
+            throws IOException {
         if (control.content() == StreamContent.MESSAGES) {
-            return new MessageReading(this, openMessages(consumer), messages.isFramed());
+            return new MessageReading(this, directory, output, openMessages(consumer), messages.isFramed());
         }
         if (messages.isChosen()) {
             throw new CommandFailure(
                     directory + ": contains a byte stream, not messages. Read it without --lines and --framed");
         }
         return new ByteReading(
-                this, consumer == null ? new LinkReader(directory, control.first(), kernels()) : consumer.frames());
+                this,
+                output,
+                consumer == null ? new LinkReader(directory, control.first(), kernels()) : consumer.frames());
     }
 
     private LinkMessageReader openMessages(final LinkConsumer consumer) throws IOException {
@@ -196,25 +222,41 @@ public final class LinkReadCommand extends StorageCommand {
 
     private void copy(final StreamReading reading, final JournalControl control, final ReadProgress progress)
             throws IOException {
-        final long endFrame = control.readable();
+        final long endFrame = reading.endFrame();
         while ((follows || reading.nextFrame() < endFrame) && !Signals.isRequested()) {
-            final long readable = control.readable();
+            final long readable = reading.endFrame();
             final int count = progress.printNext();
             if (count < 0) {
-                progress.commit();
-                throw failure(reading, count);
+                if (progress.drain()) {
+                    throw failure(reading, count);
+                }
+                progress.finish(); // the remedy would skip unread output
+                return;
             }
             if (count == 0) {
                 if (!follows || !Signals.pause(0)) {
                     break;
                 }
-                control.awaitReadable(readable, LONGEST_PAUSE_NS);
-                if (control.readable() == readable) {
+                reading.await(readable, LONGEST_PAUSE_NS);
+                if (reading.endFrame() == readable) {
                     control.requireInPlace();
                 }
             }
         }
+        progress.drain();
+        reportUnacknowledged(reading);
         progress.finish();
+    }
+
+    private void reportUnacknowledged(final StreamReading reading) throws IOException {
+        final long stored = reading.storedEnd(); // first, so that a new acknowledged message does not count
+        final long first = Math.max(reading.next(), reading.end());
+        if (!readsUnacknowledged && first < stored) {
+            console()
+                    .error("the " + reading.unit() + "s from " + first + " to " + (stored - 1)
+                            + " are not acknowledged yet, so a failover can remove them. To read them anyway, add"
+                            + " --unacknowledged. For the cause, run: venation link status " + directory);
+        }
     }
 
     private CommandFailure failure(final StreamReading reading, final int code) throws IOException {

@@ -2,12 +2,15 @@ package io.venation.cli.internal.command.link;
 
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.CommandFailure;
+import io.venation.cli.internal.process.OutputQueue;
 import io.venation.cli.internal.text.Json;
 import io.venation.link.GapNote;
 import io.venation.link.LinkMessageReader;
+import io.venation.link.internal.read.MessageSearch;
 import io.venation.message.ControlledMessageHandler;
 import io.venation.message.MessageAttributes;
 import io.venation.message.MessageHeader;
+import io.venation.message.internal.StreamEnd;
 import io.venation.seal.RejectReason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -50,14 +53,23 @@ final class MessageReading implements StreamReading {
     private record Header(String name, String data) {}
 
     private final StorageCommand command;
+    private final Path directory;
+    private final OutputQueue queue;
     private final LinkMessageReader reader;
     private final boolean isFramed;
     private final ControlledMessageHandler handler = this::onMessage;
     private final ExpandableArrayBuffer output = new ExpandableArrayBuffer(2 * BATCH_LENGTH);
     private int outputLength;
 
-    MessageReading(final StorageCommand command, final LinkMessageReader reader, final boolean isFramed) {
+    MessageReading(
+            final StorageCommand command,
+            final Path directory,
+            final OutputQueue queue,
+            final LinkMessageReader reader,
+            final boolean isFramed) {
         this.command = command;
+        this.directory = directory;
+        this.queue = queue;
         this.reader = reader;
         this.isFramed = isFramed;
         reader.onGap(this::onGap);
@@ -69,12 +81,24 @@ final class MessageReading implements StreamReading {
     }
 
     @Override
-    public void seek(final StreamPlace place) throws IOException {
+    public void seek(final StreamPlace place, final Wait catchUp) throws IOException {
         switch (place) {
             case StreamPlace.Numbered(final long number) -> reader.seek(number);
-            case StreamPlace.First _ -> reader.seekToTime(0);
-            case StreamPlace.End _ -> reader.seek(end());
+            case StreamPlace.First _ -> {
+                reader.seekToTime(0);
+                if (next() == 0 && reader.control().first() > 0) { // only a frame tells the number
+                    catchUp.run();
+                    reader.seekToTime(0);
+                }
+            }
+            case StreamPlace.End _ -> {
+                catchUp.run();
+                reader.seek(end());
+            }
             case StreamPlace.Timed(final long timeMs) -> {
+                if (endBefore(endFrame()).timeMs() < timeMs) { // unlike the reader's own wait, a signal ends this one
+                    catchUp.run();
+                }
                 reader.seekToTime(timeMs);
                 if (timeMs > System.currentTimeMillis() && next() >= end()) {
                     throw new CommandFailure(
@@ -82,6 +106,11 @@ final class MessageReading implements StreamReading {
                 }
             }
         }
+    }
+
+    @Override
+    public void readUnacknowledged() {
+        reader.readUnacknowledged();
     }
 
     @Override
@@ -96,7 +125,7 @@ final class MessageReading implements StreamReading {
     private void flush() {
         final int length = outputLength;
         outputLength = 0;
-        command.console().write(output.byteArray(), length);
+        queue.write(output.byteArray(), length);
     }
 
     private void onGap(final GapNote note) {
@@ -106,6 +135,7 @@ final class MessageReading implements StreamReading {
 
     private ControlledMessageHandler.Action onMessage(
             final DirectBuffer buffer, final int offset, final int length, final MessageHeader header) {
+        final int start = outputLength;
         if (command.json()) {
             final byte[] message = new byte[length];
             buffer.getBytes(offset, message);
@@ -126,6 +156,7 @@ final class MessageReading implements StreamReading {
             output.putByte(outputLength + length, (byte) '\n');
             outputLength += length + 1;
         }
+        queue.add(outputLength - start);
         return outputLength < BATCH_LENGTH
                 ? ControlledMessageHandler.Action.CONTINUE
                 : ControlledMessageHandler.Action.BREAK;
@@ -178,6 +209,25 @@ final class MessageReading implements StreamReading {
     @Override
     public long end() throws IOException {
         return reader.end();
+    }
+
+    @Override
+    public long endFrame() {
+        return reader.endFrame();
+    }
+
+    @Override
+    public long storedEnd() throws IOException {
+        return endBefore(reader.control().readable()).number();
+    }
+
+    private StreamEnd endBefore(final long sequence) throws IOException {
+        return MessageSearch.endBefore(directory, reader.control(), sequence);
+    }
+
+    @Override
+    public void await(final long endFrame, final long timeoutNs) {
+        reader.await(endFrame, timeoutNs);
     }
 
     @Override

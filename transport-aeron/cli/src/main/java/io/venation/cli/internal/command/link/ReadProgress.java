@@ -1,18 +1,26 @@
 package io.venation.cli.internal.command.link;
 
 import io.venation.cli.internal.process.Console;
+import io.venation.cli.internal.process.OutputQueue;
 import io.venation.cli.internal.process.Signals;
 import io.venation.link.LinkConsumer;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
-/** Tracks what {@code link read} has printed. It commits the consumer after the output, and tells the user where to continue. */
+/**
+ * Tracks what {@code link read} has printed. It commits the consumer, and tells the user where to continue. Both count only data
+ * that the next program has read.
+ */
 final class ReadProgress implements AutoCloseable {
     private static final long COMMIT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long BLOCKED_OUTPUT_MS = 2_000;
+    private static final long SHORTEST_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(100);
+    private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Console console;
+    private final OutputQueue output;
     private final StreamReading reading;
     /** Null if the reader has no name. */
     private final LinkConsumer consumer;
@@ -27,10 +35,12 @@ final class ReadProgress implements AutoCloseable {
 
     ReadProgress(
             final Console console,
+            final OutputQueue output,
             final StreamReading reading,
             final LinkConsumer consumer,
             final String consumerName) {
         this.console = console;
+        this.output = output;
         this.reading = reading;
         this.consumer = consumer;
         this.consumerName = consumerName;
@@ -45,29 +55,77 @@ final class ReadProgress implements AutoCloseable {
         try {
             count = reading.print();
         } catch (final RuntimeException e) {
-            report("the output has ended, and its reader may have dropped earlier data");
+            output.update();
+            reportEnd();
             throw e;
         } finally {
             isPrinting = false;
         }
-        if (consumer == null || System.nanoTime() - committedNs >= COMMIT_INTERVAL_NS) {
+        if (System.nanoTime() - committedNs >= COMMIT_INTERVAL_NS) {
+            output.update();
             commit();
+        } else if (consumer == null) {
+            position = delivered();
         }
         return count;
     }
 
-    void commit() throws IOException {
-        if (consumer != null && reading.next() != position) {
-            console.force();
-            consumer.commit();
-            committedNs = System.nanoTime();
-        }
-        position = reading.next();
+    /** Returns the first message or frame that the next program has not read. The reader of a shared consumer can have returned to a fork. */
+    private long delivered() {
+        return Math.max(0, reading.next() - output.unreadCount());
     }
 
-    void finish() throws IOException {
+    /** A program that has ended before the end of its input has probably failed, so its last reads do not count. */
+    private void commit() throws IOException {
+        committedNs = System.nanoTime();
+        final long delivered = delivered();
+        if (delivered == position || (output.hasEnded() && output.unreadCount() > 0)) {
+            return;
+        }
+        if (consumer != null) {
+            console.force();
+            if (delivered == reading.next()) {
+                consumer.commit();
+            } else {
+                consumer.commit(delivered);
+            }
+        }
+        position = delivered;
+    }
+
+    /** Waits until the next program has read all output, and commits. A signal shortens the wait. Returns false if output remains. */
+    boolean drain() throws IOException {
+        final long startNs = System.nanoTime();
+        long runningNs = startNs;
+        for (output.update(); output.unreadCount() > 0; output.update()) {
+            if (output.hasEnded()) {
+                reportEnd();
+                throw OutputQueue.brokenPipe();
+            }
+            final long nowNs = System.nanoTime();
+            runningNs = Signals.isRequested() ? runningNs : nowNs;
+            if (nowNs - runningNs >= TimeUnit.MILLISECONDS.toNanos(BLOCKED_OUTPUT_MS)) {
+                break;
+            }
+            if (nowNs - committedNs >= COMMIT_INTERVAL_NS) {
+                commit();
+            }
+            LockSupport.parkNanos(Math.clamp((nowNs - startNs) / 4, SHORTEST_PAUSE_NS, LONGEST_PAUSE_NS));
+        }
         commit();
-        report("stopped");
+        return output.unreadCount() == 0;
+    }
+
+    private void reportEnd() {
+        if (consumer == null) {
+            position = delivered();
+        }
+        report("the output has ended, and its reader may have dropped earlier data");
+    }
+
+    /** Tells where to continue, after {@link #drain}. */
+    void finish() {
+        report(output.unreadCount() == 0 ? "stopped" : "stopped before the next program had read all output");
     }
 
     private void report(final String event) {

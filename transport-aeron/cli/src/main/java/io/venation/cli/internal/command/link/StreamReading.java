@@ -52,11 +52,20 @@ sealed interface StreamReading extends AutoCloseable permits ByteReading, Messag
         }
     }
 
+    /** Waits until a copy has caught up with its source. */
+    @FunctionalInterface
+    interface Wait {
+        void run() throws IOException;
+    }
+
     /** Returns "message" or "frame". */
     String unit();
 
-    /** Moves the reader. */
-    void seek(StreamPlace place) throws IOException;
+    /** Moves the reader. If the place depends on data that a copy still lacks, the method first calls {@code catchUp}. */
+    void seek(StreamPlace place, Wait catchUp) throws IOException;
+
+    /** Lets the reader pass the watermark. */
+    void readUnacknowledged();
 
     /** Prints the next data. Returns the result of the reader's poll. */
     int print() throws IOException;
@@ -68,11 +77,21 @@ sealed interface StreamReading extends AutoCloseable permits ByteReading, Messag
 
     long nextFrame();
 
+    /** Returns the position after the data that the reader may deliver now. */
     long end() throws IOException;
+
+    /** Returns the same end in frames. */
+    long endFrame();
+
+    /** Returns the position after all data at this site, also that which is not acknowledged. */
+    long storedEnd() throws IOException;
+
+    /** Sleeps until {@link #endFrame()} has passed a sequence. It can return early. */
+    void await(long endFrame, long timeoutNs);
 
     /** Returns a sentence if the reader's position lies beyond the end, or else null. */
     default String beyondEnd() throws IOException {
-        final long end = end();
+        final long end = storedEnd();
         return next() <= end
                 ? null
                 : unit() + " " + next() + " is beyond the end: the next " + unit() + " at this site will be " + end;

@@ -1,0 +1,72 @@
+package io.venation.link.internal.read;
+
+import io.venation.journal.JournalControl;
+import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.Watermark;
+import io.venation.journal.internal.control.ControlMap;
+import io.venation.link.internal.peer.OwnSite;
+import java.nio.file.Path;
+
+/**
+ * Decides where a reader stops: at the {@link Watermark}, unless it asks for all stored frames. A copy that no link has given an id
+ * never gets a watermark, so all its frames count. Such a copy is a saved tail, or a journal of the first releases.
+ *
+ * <p>One thread. Allocates nothing.
+ */
+public final class ReadLimit {
+    private final JournalControl control;
+    private final boolean hadId;
+    private boolean readsUnacknowledged;
+    private boolean readsOnlyDurable;
+
+    ReadLimit(final Path directory, final JournalControl control) {
+        this.control = control;
+        hadId = OwnSite.exists(directory);
+    }
+
+    /** Returns the sequence after the frames that the reader may deliver. */
+    public long end() {
+        final long stored = storedEnd(); // first, because a new copy gets its id before its frames
+        return stopsAtWatermark() ? Math.min(stored, Watermark.of(control)) : stored;
+    }
+
+    private boolean stopsAtWatermark() {
+        return !readsUnacknowledged && (hadId || !control.isCopy() || control.get(Gauge.SITE_CHANGES) != 0);
+    }
+
+    /** Returns the same end without regard to the watermark. */
+    long storedEnd() {
+        return readsOnlyDurable ? control.durable() : control.readable();
+    }
+
+    /** Copies a recorded position that is not before the end, as {@link JournalControl#copyDurable} does. */
+    long copyRecorded(final byte[] head) {
+        return readsOnlyDurable || stopsAtWatermark() ? control.copyDurable(head) : control.copyReadable(head);
+    }
+
+    /** Lets the reader pass the watermark, or not. Returns the former setting. */
+    public boolean readsUnacknowledged(final boolean value) {
+        final boolean former = readsUnacknowledged;
+        readsUnacknowledged = value;
+        return former;
+    }
+
+    void requireDurable() {
+        readsOnlyDurable = true;
+    }
+
+    /** Sleeps until the end has passed a sequence. It can return early, but not because of an interrupt. */
+    public void await(final long sequence, final long timeoutNs) {
+        final ControlMap hints = control.hints;
+        final long durableWord = hints.durable.word();
+        final long sitesWord = hints.get(ControlMap.SITES_WORD_OFFSET);
+        final long confirmations = control.get(Gauge.CONFIRMATIONS);
+        if (!readsOnlyDurable && !stopsAtWatermark()) {
+            control.awaitReadable(sequence, timeoutNs);
+        } else if (control.durable() <= sequence) {
+            hints.await(hints.durable.wordAddress(), durableWord, timeoutNs);
+        } else if (end() <= sequence) {
+            hints.await(ControlMap.SITES_WORD_OFFSET, sitesWord, Gauge.CONFIRMATIONS.offset, confirmations, timeoutNs);
+        }
+    }
+}
