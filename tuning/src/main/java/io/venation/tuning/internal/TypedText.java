@@ -131,7 +131,12 @@ public final class TypedText {
      * @throws IOException as {@link #read(Path)}.
      */
     public static List<Line> read(final InputStream in, final String file, final int lengthLimit) throws IOException {
-        final byte[] bytes = in.readNBytes(lengthLimit + 1);
+        final byte[] bytes;
+        try {
+            bytes = in.readNBytes(lengthLimit + 1);
+        } catch (final IOException e) { // such as "Is a directory", which names no file
+            throw (IOException) new FileSystemException(file, null, e.getMessage()).initCause(e);
+        }
         if (bytes.length > lengthLimit) {
             throw new FileSystemException(file, null, "the file is longer than " + lengthLimit + " bytes");
         }

@@ -38,10 +38,10 @@ public final class WatchedFiles<T> implements Supplier<T> {
     private final BiFunction<T, Instant, List<String>> check;
     private volatile T value;
 
-    /** The contents at the last poll, and at the last reading. */
+    /** The contents at the last poll, and those of the value. */
     private List<Object> seen;
 
-    private List<Object> tried;
+    private List<Object> used;
 
     /** Why the present contents are not used, or an empty text. */
     private String problem = "";
@@ -64,7 +64,7 @@ public final class WatchedFiles<T> implements Supplier<T> {
         this.reader = reader;
         this.check = check;
         seen = contents();
-        tried = seen;
+        used = seen;
         value = reader.read();
     }
 
@@ -76,7 +76,7 @@ public final class WatchedFiles<T> implements Supplier<T> {
     /** Reads the files again if they have changed, and logs a new value. Returns the present warnings. */
     public List<String> poll(final Instant now, final Consumer<String> log) {
         final List<Object> contents = contents();
-        if (contents.equals(seen) && !contents.equals(tried)) {
+        if (contents.equals(seen) && !(contents.equals(used) && problem.isEmpty())) {
             readAgain(contents, log);
         }
         seen = contents;
@@ -92,12 +92,11 @@ public final class WatchedFiles<T> implements Supplier<T> {
             final T next = reader.read();
             if (contents().equals(contents)) {
                 value = next;
-                tried = contents;
+                used = contents;
                 problem = "";
                 log.accept("read again: " + files.stream().map(Path::toString).collect(Collectors.joining(", ")));
             }
         } catch (final IOException | RuntimeException e) {
-            tried = contents;
             problem = e instanceof final FileSystemException failure && failure.getReason() == null
                     ? failure.getFile() + ": is missing, or this user may not read it"
                     : String.valueOf(e.getMessage());

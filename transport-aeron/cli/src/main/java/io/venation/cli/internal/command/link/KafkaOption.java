@@ -7,6 +7,7 @@ import io.venation.kafka.internal.KafkaOptions;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
 import io.venation.link.Failover;
+import io.venation.link.internal.CredentialWatch;
 import io.venation.link.internal.aeron.SitePlan;
 import io.venation.link.internal.write.Originals;
 import io.venation.security.internal.PemFiles;
@@ -16,9 +17,10 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.agrona.concurrent.SystemNanoClock;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -85,8 +87,9 @@ final class KafkaOption {
                     "Compression of the records of Kafka's producers in the journal (default: as before; zstd for a stream that has had neither keys nor compression).")
     private Compression compression;
 
-    /** Null without a certificate. */
+    // Each is null without its option.
     private WatchedFiles<PemFiles.Tls> tls;
+    private WatchedFiles<Map<String, KafkaOptions.User>> logins;
 
     boolean isGiven() {
         return address != null;
@@ -120,11 +123,12 @@ final class KafkaOption {
         final Acknowledgement level = Objects.requireNonNullElse(
                 acknowledgement, site.peers.isEmpty() ? Acknowledgement.DEFAULT : Acknowledgement.IN_SYNC);
         tls = certificate == null ? null : PemFiles.watch(certificate, key, null);
+        logins = users == null ? null : KafkaUsers.watch(users);
         return new KafkaOptions(
                 new InetSocketAddress(host, address.port()),
                 InetSocketAddress.createUnresolved(named.host(), named.port()),
                 tls == null ? null : () -> tls.get().context(),
-                users == null ? null : new KafkaUsers(users, SystemNanoClock.INSTANCE, log),
+                logins == null ? null : name -> logins.get().get(name),
                 directories,
                 new KafkaOptions.Layout(
                         directories.parent(),
@@ -149,6 +153,11 @@ final class KafkaOption {
         if (!holds) {
             throw new ParameterException(spec.commandLine(), problem);
         }
+    }
+
+    /** Lets a watch read the files again. */
+    void addTo(final CredentialWatch watch) {
+        Stream.of(tls, logins).filter(Objects::nonNull).forEach(files -> watch.add(files::poll));
     }
 
     /** Starts to listen. Returns null without options. */

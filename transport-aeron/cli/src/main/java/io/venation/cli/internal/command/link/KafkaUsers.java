@@ -1,8 +1,9 @@
 package io.venation.cli.internal.command.link;
 
 import io.venation.cli.internal.process.CommandFailure;
-import io.venation.file.internal.Failures;
 import io.venation.kafka.internal.KafkaOptions;
+import io.venation.security.internal.PermittedStream;
+import io.venation.security.internal.WatchedFiles;
 import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,60 +13,32 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.agrona.concurrent.NanoClock;
 
-/** Reads the file of {@code --kafka-users}, and reads it again every second while clients are active. Any thread. */
-final class KafkaUsers implements KafkaOptions.Users {
-    private static final long READ_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final Pattern PERMISSION = Pattern.compile("(read|write|manage):[^:]+");
+/** Reads the file of {@code --kafka-users}. */
+final class KafkaUsers {
+    private static final Pattern PERMISSION = Pattern.compile("(read|write|manage):.*");
 
-    private final Path file;
-    private final NanoClock clock;
-    private final Consumer<String> log;
-    private final AtomicLong readNs;
-    private volatile Map<String, KafkaOptions.User> users;
-    private volatile String problem = "";
+    private KafkaUsers() {}
 
-    KafkaUsers(final Path file, final NanoClock clock, final Consumer<String> log) throws IOException {
-        this.file = file;
-        this.clock = clock;
-        this.log = log;
-        users = read();
-        readNs = new AtomicLong(clock.nanoTime());
-        if (users.isEmpty()) {
+    /** Returns the users by name. Only a later version of the file can be empty, so that the last user can be removed. */
+    static WatchedFiles<Map<String, KafkaOptions.User>> watch(final Path file) throws IOException {
+        final WatchedFiles<Map<String, KafkaOptions.User>> users = new WatchedFiles<>(List.of(file), () -> read(file));
+        if (users.get().isEmpty()) {
             throw new CommandFailure(file + ": has no user. Add a line such as: billing PASSWORD read:orders");
         }
+        return users;
     }
 
-    @Override
-    public KafkaOptions.User find(final String name) {
-        final long lastNs = readNs.get();
-        if (clock.nanoTime() - lastNs >= READ_NS && readNs.compareAndSet(lastNs, clock.nanoTime())) {
-            try {
-                users = read();
-                problem = "";
-            } catch (final IOException | CommandFailure e) {
-                final String text = e instanceof IOException io ? file + ": " + Failures.reason(io) : e.getMessage();
-                if (!problem.equals(text)) {
-                    problem = text;
-                    log.accept("kafka: the users stay as they are: " + text);
-                }
-            }
-        }
-        return users.get(name);
-    }
-
-    private Map<String, KafkaOptions.User> read() throws IOException {
+    private static Map<String, KafkaOptions.User> read(final Path file) throws IOException {
+        final List<TypedText.Line> lines = TypedText.read(file);
         final Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
         if (mode.contains(PosixFilePermission.OTHERS_READ) || mode.contains(PosixFilePermission.OTHERS_WRITE)) {
-            throw new CommandFailure(file + ": contains passwords, and all users can open it. Run: chmod o= " + file);
+            throw new CommandFailure(file + ": contains passwords, and all users can open it. Run: chmod o= " + file
+                    + ". For a Kubernetes Secret, set defaultMode: 0440");
         }
         final Map<String, KafkaOptions.User> found = new HashMap<>();
-        for (final TypedText.Line line : TypedText.read(file)) {
+        for (final TypedText.Line line : lines) {
             if (!line.isComment()) {
                 final KafkaOptions.User user = parse(line);
                 if (found.put(user.name(), user) != null) {
@@ -86,6 +59,12 @@ final class KafkaUsers implements KafkaOptions.Users {
             throw new CommandFailure(
                     line.problem(
                             "must have a name, a password without spaces, and permissions such as read:orders,write:orders,manage:orders or read:*"));
+        }
+        for (int i = 0; i < permissions.size(); i++) {
+            final String defect = PermittedStream.defect(permissions.get(i).split(":", 2)[1]);
+            if (defect != null) {
+                throw new CommandFailure(line.problem("permission " + (i + 1) + " " + defect));
+            }
         }
         if (words[0].matches("[\"'].*") || words[1].matches("[\"'].*[\"']")) {
             throw new CommandFailure(

@@ -215,6 +215,7 @@ public final class LinkRunCommand extends SiteCommand {
 
     @Override
     Agent prepare(final LinkAgent link, final PageServer page) throws IOException {
+        kafka.addTo(link.credentials());
         kafkaEndpoint = kafka.open(kafkaOptions); // a proxy sends clients as soon as the site runs
         page.whileEmpty(() -> parent != null && kafka.isGiven() && link.site().mayCreateFirstStream());
         page.addDetails(() -> Map.of("unconnected_peers", link.site().unconnectedPeers()));

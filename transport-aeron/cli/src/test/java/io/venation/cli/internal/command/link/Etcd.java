@@ -86,7 +86,7 @@ public final class Etcd implements AutoCloseable {
         return run("etcdctl --endpoints " + address + " " + command);
     }
 
-    private String run(final String command) throws IOException, InterruptedException {
+    String run(final String command) throws IOException, InterruptedException {
         final Process tool = new ProcessBuilder(command.split(" "))
                 .directory(folder.toFile())
                 .redirectErrorStream(true)

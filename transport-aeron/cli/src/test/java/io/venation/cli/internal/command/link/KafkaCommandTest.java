@@ -3,8 +3,6 @@ package io.venation.cli.internal.command.link;
 import static io.venation.cli.internal.command.link.JournalCommands.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -16,17 +14,19 @@ import io.venation.cli.Forked;
 import io.venation.cli.Threaded;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.text.StatusJson;
+import io.venation.host.Polling;
+import io.venation.kafka.internal.KafkaOptions;
 import io.venation.metrics.Metric;
+import io.venation.security.internal.WatchedFiles;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -77,30 +77,67 @@ final class KafkaCommandTest {
                 "shop hunter 2 read:a",
                 "shop \"hunter2\" read:a",
                 "a hunter2 read:a\na b read:a",
-                "a hunter2 all"
+                "a hunter2 all",
+                "a hunter2 read:ord*",
+                "a hunter2 read:\"orders\"",
+                "a hunter2 read:orders;",
+                "a hunter2 read:/srv/orders",
+                "a hunter2 read:a write:",
+                "a b read:hunter2*"
             })
     void shouldRefuseAnUnclearUserWithoutShowingAPassword(final String text) throws IOException {
         final Path file = users(text);
-        final String problem = assertThrows(CommandFailure.class, () -> new KafkaUsers(file, () -> 0, _ -> {}))
+        final String problem = assertThrows(CommandFailure.class, () -> KafkaUsers.watch(file))
                 .getMessage();
         assertTrue(problem.startsWith(file + ": ") && !problem.contains("hunter"), problem);
     }
 
     @Test
     void shouldFollowTheFileOfUsersWhileItIsValid() throws IOException {
-        final AtomicLong nowNs = new AtomicLong();
-        final List<String> log = new ArrayList<>();
         final Path file = users("\uFEFF# users\r\nshop\ts#1  read:orders, write:orders # the shop\r\n");
-        final KafkaUsers users = new KafkaUsers(file, () -> nowNs.addAndGet(TimeUnit.SECONDS.toNanos(1)), log::add);
-        assertEquals("s#1", users.find("shop").password());
-        assertEquals(Set.of("read:orders", "write:orders"), users.find("shop").permissions());
+        final WatchedFiles<Map<String, KafkaOptions.User>> users = KafkaUsers.watch(file);
+        assertEquals(
+                Map.of("shop", new KafkaOptions.User("shop", "s#1", Set.of("read:orders", "write:orders"))),
+                users.get());
         Files.setPosixFilePermissions(users("billing x read:*"), PosixFilePermissions.fromString("rw-r--r--"));
-        assertNull(users.find("billing"));
-        assertNotNull(users.find("shop"));
-        assertEquals(1, log.size());
-        assertContains("chmod o=", log.getFirst());
+        assertContains("chmod o=", settle(users).getFirst());
+        assertEquals(Set.of("shop"), users.get().keySet());
         users("billing x read:*");
-        assertNull(users.find("shop"));
+        assertEquals(List.of(), settle(users));
+        assertEquals(Set.of("billing"), users.get().keySet());
+        users("");
+        settle(users);
+        assertEquals(Map.of(), users.get());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldReadTheUsersAgainWhileItRuns() throws Exception {
+        final Path file = users("shop old read:*");
+        final String words = "link run " + folder.resolve("orders") + " --create --page 0 --listen "
+                + FreePort.findAddress() + " --kafka " + address + " --kafka-users " + file;
+        try (Threaded site = Threaded.start(words.split(" "))) {
+            users("shop new read:*");
+            Polling.until(() -> site.err().contains("read again: " + file));
+        }
+    }
+
+    private static List<String> settle(final WatchedFiles<?> files) {
+        files.poll(Instant.EPOCH, _ -> {});
+        return files.poll(Instant.EPOCH, _ -> {});
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--kafka-users", "--kafka-cert"})
+    void shouldNameAFileThatItCannotRead(final String option) throws IOException {
+        final Path large = users("");
+        try (RandomAccessFile file = new RandomAccessFile(large.toFile(), "rw")) {
+            file.setLength(20 << 20);
+        }
+        for (final Path file : List.of(large, folder, folder.resolve("missing"))) {
+            final String words = "run --listen " + address + " --kafka " + address + " " + option + " " + file;
+            assertContains(file + ": ", new JournalCommands(folder.resolve("orders")).error(words));
+        }
     }
 
     private static String shell(final String command) throws Exception {
