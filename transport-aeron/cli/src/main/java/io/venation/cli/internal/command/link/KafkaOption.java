@@ -107,6 +107,9 @@ final class KafkaOption {
             require(
                     advertised == null && certificate == null && key == null && users == null && compression == null,
                     "--compress and the options --kafka-* need --kafka HOST:PORT");
+            require(
+                    acknowledgement == null,
+                    "--acknowledge: applies only to the producers of --kafka. Each other writer chooses its own level: give it to `link write`");
             return null;
         }
         final InetAddress host = address.awaitAddress(log);

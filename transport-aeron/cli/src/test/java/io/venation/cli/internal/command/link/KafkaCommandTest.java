@@ -57,6 +57,7 @@ final class KafkaCommandTest {
             delimiter = '|',
             value = {
                 "run --kafka 0.0.0.0:9092 | needs --kafka-cert and --kafka-users",
+                "run --acknowledge in-sync | applies only to the producers of --kafka",
                 "run --compress zstd | need --kafka",
                 "run --kafka 127.0.0.1:9092 --acknowledge written | must be durable, in-sync or replicated=K",
                 "run --kafka 127.0.0.1:9092 --kafka-key key.pem | needs --kafka-cert",
