@@ -1,6 +1,7 @@
 package io.venation.cli.internal.command.link;
 
 import io.venation.cli.internal.option.HostPort;
+import io.venation.cli.internal.option.NetworkOption;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.kafka.internal.KafkaEndpoint;
 import io.venation.kafka.internal.KafkaOptions;
@@ -68,7 +69,8 @@ final class KafkaOption {
             names = "--kafka-users",
             paramLabel = "FILE",
             description =
-                    "Require a login with SASL/PLAIN. Each line has a name, a password, and permissions such as read:orders,write:orders,manage:*.")
+                    "Require a login with SASL/PLAIN. Each line has a name, a password, and permissions such as read:orders,write:orders,manage:*."
+                            + " Without it, only this user and root can connect.")
     private Path users;
 
     @Option(
@@ -166,7 +168,7 @@ final class KafkaOption {
     /** Starts to listen. Returns null without options. */
     KafkaEndpoint open(final KafkaOptions options) throws IOException {
         try {
-            return options == null ? null : new KafkaEndpoint(options);
+            return options == null ? null : new KafkaEndpoint(options, NetworkOption.isOpen(spec));
         } catch (final BindException e) {
             throw new CommandFailure(
                     "cannot listen at " + address.text() + ": " + e.getMessage() + ". Choose another address with "
