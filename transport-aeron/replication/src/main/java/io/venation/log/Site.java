@@ -282,7 +282,7 @@ public final class Site implements AutoCloseable {
         }
 
         /**
-         * Lets the site neither authenticate nor encrypt, for tests on one machine. Each user of the machine can then read and change its streams.
+         * Lets the site neither authenticate nor encrypt, for tests on one machine. It then serves only its own user and root, unless its {@link #plane} is open.
          * All addresses must be {@code HOST:PORT} on loopback.
          *
          * @param name identifies this site to its peers, so each needs its own. 1..64 bytes of UTF-8.

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.MemoryFolder;
+import io.venation.hashing.Kernels;
+import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalCommit;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.journal.RetentionHold;
@@ -98,6 +101,17 @@ final class ExpiryTest {
         commit(10);
         assertEquals(8, retain(300));
         assertEquals(List.of(), log);
+    }
+
+    @Test
+    void shouldTellAWriterThatAnotherProcessHasOtherLimits() throws IOException {
+        new Retention(Long.MAX_VALUE, 60_000).apply(directory, control, WRITTEN_MS, 0, log::add);
+        try (FrameJournal journal = FrameJournal.open(directory, Kernels.select(), () -> WRITTEN_MS, false)) {
+            final JournalCommit writer = new JournalCommit(journal, LIMITS, () -> 0, () -> {});
+            writer.logTo(log::add);
+            writer.doWork();
+        }
+        assertTrue(log.toString().contains("a different --keep"), log::toString);
     }
 
     @Test

@@ -87,7 +87,6 @@ final class Topic implements AutoCloseable {
         readers = new TopicReaders(this);
         writers = new TopicWriters(this, pool);
         hasLed = control.state().role().leads();
-        control.set(Gauge.WANTS_WATERMARK, 1);
         control.signal().add(listener);
     }
 

@@ -40,6 +40,8 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -55,6 +57,19 @@ final class GroupsTest extends SingleSite {
     private final AtomicLong nowNs = new AtomicLong();
     private final Groups groups = new Groups(nowNs::get, 0);
     private final Client client = new Client(null);
+
+    @Test
+    void shouldListAllOffsetsAlthoughAStreamHasNoJournalYet() throws Exception {
+        final List<Path> directories = List.of(broker.directory, Files.createDirectory(folder.resolve("planned")));
+        broker.directories = () -> directories;
+        try (Wire wire = broker.restart().connect()) {
+            assertEquals(Errors.NONE, wire.commit(Wire.commitRequest("billing", 0, -1)));
+            final OffsetFetchResponseData all = (OffsetFetchResponseData)
+                    wire.call(new OffsetFetchRequestData().setGroupId("billing").setTopics(null), 7);
+            assertEquals(Errors.NONE.code(), all.errorCode());
+            assertEquals(1, all.topics().size());
+        }
+    }
 
     @Test
     void shouldHandThePartitionOverAtTheCommittedOffset() throws Exception {

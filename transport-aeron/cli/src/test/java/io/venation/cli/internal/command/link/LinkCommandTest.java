@@ -169,6 +169,12 @@ final class LinkCommandTest {
     }
 
     @Test
+    void shouldRefuseASecondAgeAndAnAmbiguousHold() throws Exception {
+        assertFails(2, "is a second age", link("write", journal(), "--keep", "7d", "--keep", "1GB", "--keep", "8d"));
+        assertFails(2, "Write 30MB", link("retain", journal(), "--site", "b", "--up-to", "30m"));
+    }
+
+    @Test
     void shouldExplainErrors() throws Exception {
         assertFails(
                 1,
