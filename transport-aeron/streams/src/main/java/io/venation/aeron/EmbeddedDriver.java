@@ -7,6 +7,7 @@ import io.aeron.Publication;
 import io.aeron.driver.ThreadingMode;
 import io.venation.aeron.internal.AeronClients;
 import io.venation.aeron.internal.AeronLibrary;
+import io.venation.aeron.internal.AeronThreads;
 import io.venation.aeron.internal.ClientGates;
 import io.venation.aeron.internal.congestion.LineFigures;
 import io.venation.aeron.internal.driver.DriverSettings;
@@ -37,7 +38,7 @@ import org.agrona.concurrent.IdleStrategy;
  *
  * <p>Driver and client survive a pause of the process of any length. If the client closes itself, all its streams are
  * closed, {@link Aeron#isClosed()} returns true, and the error handler has received the cause. Launch another driver
- * then.
+ * then, and after a {@link #failure()}.
  *
  * <p>The driver of a plane can have a {@linkplain PlaneContext#aeronDirectoryName() named directory} instead. Each {@code launch} throws
  * {@link IllegalStateException} if the version of Aeron does not fit.
@@ -230,6 +231,21 @@ public final class EmbeddedDriver implements AutoCloseable {
      */
     public static long refusedDatagrams(final Aeron aeron) {
         return aeron.countersReader().getCounterValue(AeronCounters.SYSTEM_COUNTER_ID_INVALID_PACKETS);
+    }
+
+    /**
+     * Returns why this driver can no longer work: its files were removed, a thread has ended or hangs, or its file system stays full. The
+     * error handler receives the cause, and the agents of this driver stop. Close it then, and launch another one.
+     *
+     * @return one line for the user, or null.
+     */
+    public String failure() {
+        final Throwable failure = AeronThreads.failure(driver.aeron);
+        return failure == null ? null : AeronThreads.sentence(failure);
+    }
+
+    boolean hasCommands() {
+        return driver.hasCommands();
     }
 
     StreamGates gates() {

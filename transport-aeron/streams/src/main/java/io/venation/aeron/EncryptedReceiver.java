@@ -93,7 +93,7 @@ public final class EncryptedReceiver implements AutoCloseable {
                 streamId,
                 StreamNotice.OPEN_MESSAGES,
                 () -> plane.addMessageSubscription(channel, streamId),
-                MessageSubscription::aeronSubscription);
+                messages -> reader(messages.frames()));
     }
 
     /**
@@ -108,7 +108,7 @@ public final class EncryptedReceiver implements AutoCloseable {
                 streamId,
                 StreamNotice.OPEN_MESSAGES,
                 () -> plane.addMessageSubscription(channel, streamId, losses),
-                MessageSubscription::aeronSubscription);
+                messages -> reader(messages.frames()));
     }
 
     /**
@@ -122,7 +122,11 @@ public final class EncryptedReceiver implements AutoCloseable {
                 streamId,
                 StreamNotice.OPEN_FRAMES,
                 () -> plane.addSubscription(channel, streamId),
-                FrameSubscription::aeronSubscription);
+                EncryptedReceiver::reader);
+    }
+
+    private static InboundSessions.Reader reader(final FrameSubscription frames) {
+        return new InboundSessions.Reader(frames.aeronSubscription(), frames::deliveredPosition);
     }
 
     /**

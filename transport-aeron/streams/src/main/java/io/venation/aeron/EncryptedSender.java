@@ -249,8 +249,7 @@ public final class EncryptedSender implements AutoCloseable {
     }
 
     /**
-     * Closes the publications, waits until the receiver has polled all their data, and ends the connection. Closing twice has no effect.
-     * A poll can take more messages than it delivers, so the receiver must poll until the result is 0.
+     * Closes the publications, waits until the receiver's handler has got all their data, and ends the connection. Closing twice has no effect.
      *
      * @throws IOException if data can be lost, because the receiver has ended, or has polled nothing for {@link
      *     PlaneContext#closeTimeoutNs()}. The sender is closed in this case too.
@@ -260,7 +259,10 @@ public final class EncryptedSender implements AutoCloseable {
         final List<IOException> losses = new ArrayList<>();
         try {
             AeronClients.withoutInterrupt(() -> {
-                streams.values().forEach(stream -> stream.attempt(stream.owner, losses));
+                streams.forEach((sessionId, stream) -> {
+                    stream.attempt(stream.owner, losses);
+                    plane.closedStreams.remove(sessionId); // the answers on the connection tell more
+                });
                 streams.values().forEach(stream -> stream.attempt(stream::awaitRead, losses));
             });
         } finally {

@@ -13,6 +13,7 @@ import io.venation.seal.internal.FrameSealer;
 import io.venation.tuning.Profile;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
@@ -47,8 +48,10 @@ public final class FramePublication implements AutoCloseable {
     private final SealPool pool;
 
     private FrameBatch open;
-    /** The {@link #endPosition} at the close, or 0. */
-    private volatile long closedPosition;
+    /** After the frames of the open claim. */
+    private long claimedPosition;
+    /** After the last committed frame, or 0. Readers need not pass the padding behind it. */
+    private long endPosition;
 
     private boolean isSealed;
     private int sentCount;
@@ -58,6 +61,9 @@ public final class FramePublication implements AutoCloseable {
     private final PlaneClient client;
     private final BooleanSupplier isConnected;
     final StreamCalls calls;
+
+    /** Receives {@link #endPosition} just before the stream closes. */
+    LongConsumer onClose = _ -> {};
 
     /** The thread of the open claim. */
     private Thread claimer;
@@ -171,6 +177,7 @@ public final class FramePublication implements AutoCloseable {
         final long result = staging == null ? claim(batch, limit) : stage(batch, limit);
         if (result >= 0) {
             open = batch;
+            claimedPosition = result;
             claimer = Thread.currentThread();
             isSealed = false;
             sentCount = 0;
@@ -305,7 +312,10 @@ public final class FramePublication implements AutoCloseable {
             }
             publish(batch);
         }
-        nextSequence += batch.count() - batch.abortedCount();
+        if (batch.abortedCount() < batch.count()) {
+            nextSequence += batch.count() - batch.abortedCount();
+            endPosition = claimedPosition;
+        }
         end(batch);
         return publication.position();
     }
@@ -381,6 +391,7 @@ public final class FramePublication implements AutoCloseable {
                     return result;
                 }
                 nextSequence++;
+                endPosition = result;
             } else {
                 counters.aborted(1);
             }
@@ -521,14 +532,9 @@ public final class FramePublication implements AutoCloseable {
         return publication;
     }
 
-    /** Returns the position that the readers must reach, also after {@link #close}; 0 if there are no readers. */
-    long endPosition() {
-        return isConnected() ? position() : closedPosition;
-    }
-
     /**
      * Aborts an open claim, waits for the seal workers and closes the stream. Subscribers still receive the committed
-     * frames. If a kernel has thrown in a worker, the method rethrows the error after it has closed the stream. Any thread: if another
+     * frames. If one leaves without them, {@link PlaneContext#errorHandler()} learns of it later. If a kernel has thrown in a worker, the method rethrows the error after it has closed the stream. Any thread: if another
      * one is inside a call, it does all this when it returns.
      */
     @Override
@@ -549,12 +555,15 @@ public final class FramePublication implements AutoCloseable {
             }
             awaitFlushed();
         } finally {
-            closedPosition = isConnected.getAsBoolean() ? publication.position() : 0;
             CloseHelper.close(pool);
-            client.run(() -> {
-                publication.close();
-                counters.close();
-            });
+            try {
+                onClose.accept(endPosition);
+            } finally {
+                client.run(() -> {
+                    publication.close();
+                    counters.close();
+                });
+            }
         }
     }
 }

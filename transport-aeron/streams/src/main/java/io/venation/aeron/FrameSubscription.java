@@ -14,6 +14,7 @@ import java.util.SequencedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /**
@@ -51,6 +52,9 @@ public final class FrameSubscription implements AutoCloseable {
     private final Poller controlledOne = (image, limit) -> image.controlledPoll(this.controlledHandler, limit);
     private final Poller block = (image, limit) -> image.blockPoll(this.blockHandler, limit);
     private volatile FrameImage[] images = {};
+    /** The thread of the last poll, or null. */
+    private volatile Thread reader;
+
     private int seenCount;
     private boolean isChanged;
     private int roundRobinIndex;
@@ -129,6 +133,9 @@ public final class FrameSubscription implements AutoCloseable {
             return 0;
         }
         try {
+            if (!Thread.currentThread().equals(reader)) {
+                reader = Thread.currentThread();
+            }
             return pollAll(poller, rejects, limit);
         } finally {
             calls.leave();
@@ -142,10 +149,20 @@ public final class FrameSubscription implements AutoCloseable {
         int index = roundRobinIndex < images.length ? roundRobinIndex : 0;
         roundRobinIndex = index + 1;
         for (int i = 0; i < images.length && count < limit && !calls.isClosed(); i++) {
-            count += poller.poll(images[index], limit - count);
+            count += pollImage(poller, images[index], limit - count);
             index = index + 1 == images.length ? 0 : index + 1;
         }
         return count;
+    }
+
+    private static int pollImage(final Poller poller, final FrameImage image, final int limit) {
+        int count = 0;
+        try {
+            count = poller.poll(image, limit);
+            return count;
+        } finally {
+            image.onDelivered(count);
+        }
     }
 
     private int pollLeaving(final Poller poller, final RejectHandler rejects, final int limit) {
@@ -153,7 +170,7 @@ public final class FrameSubscription implements AutoCloseable {
         int index = 0;
         while (index < leaving.size() && count < limit && !calls.isClosed()) {
             final FrameImage image = leaving.get(index);
-            final int polled = image.isDrained() ? 0 : poller.poll(image, limit - count);
+            final int polled = image.isDrained() ? 0 : pollImage(poller, image, limit - count);
             if (image.isDrained()) {
                 leaving.remove(index);
                 try {
@@ -194,10 +211,12 @@ public final class FrameSubscription implements AutoCloseable {
             gone.remove(frames);
             current.add(frames == null ? opener.apply(image) : frames);
         });
+        leaving.addAll(gone); // first, so that other threads find each image
         images = current.toArray(FrameImage[]::new);
-        leaving.addAll(gone);
         for (final FrameImage image : gone) {
-            formerEnds.putLast(image.publisherKey(), image.endSequence());
+            if (!image.findHole(client)) { // otherwise the loss would be reported twice
+                formerEnds.putLast(image.publisherKey(), image.endSequence());
+            }
         }
         while (formerEnds.size() > FORMER_IMAGE_LIMIT) {
             formerEnds.pollFirstEntry();
@@ -293,6 +312,26 @@ public final class FrameSubscription implements AutoCloseable {
         return counters;
     }
 
+    /** Returns the image of a session, or null if no poll has met it, or it has ended and is delivered. Any thread. */
+    FrameImage image(final int sessionId) {
+        return Stream.concat(Stream.of(images), List.copyOf(leaving).stream())
+                .filter(image -> image.sessionId() == sessionId)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns how far a session was delivered, given the position up to which the polls have taken it from the driver. Any thread. */
+    long deliveredPosition(final int sessionId, final long takenPosition) {
+        final FrameImage image = image(sessionId);
+        return image == null ? takenPosition : Math.min(takenPosition, image.deliveredPosition());
+    }
+
+    /** Returns whether no poll can come while the calling thread waits, because it is the polling thread, or that one has ended. */
+    boolean isUnattended() {
+        final Thread thread = reader;
+        return thread != null && (thread.equals(Thread.currentThread()) || !thread.isAlive());
+    }
+
     Subscription aeronSubscription() {
         return subscription;
     }
@@ -319,8 +358,8 @@ public final class FrameSubscription implements AutoCloseable {
         CloseHelper.close(pool);
         onRelease.run();
         client.run(() -> {
+            counters.close(); // first, so that the driver has a turn in which it reports the last position
             subscription.close();
-            counters.close();
         });
     }
 }

@@ -1,7 +1,6 @@
 package io.venation.aeron;
 
 import io.aeron.Aeron;
-import io.aeron.AeronCounters;
 import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
@@ -44,16 +43,11 @@ import org.agrona.ErrorHandler;
  * Opens streams of verified messages or frames. This is the entry point for applications. A plane has one Aeron client and either
  * its own media driver ({@link #launch}) or a connection to another driver ({@link #connect}). The client can be the application's.
  *
- * <p>Any thread may add streams. Each stream except a {@link MessagePublication} then belongs to one thread. Stop these
- * threads before {@link #close()}.
+ * <p>Any thread may add streams. Each stream except a {@link MessagePublication} then belongs to one thread. Stop the
+ * threads that send before {@link #close()}. Those that poll can continue until their subscription is closed.
  */
 public final class LatticePlane implements AutoCloseable {
-    /** Key of a driver's stream counter: registration id i64, session id i32, stream id i32, channel. */
-    private static final int COUNTER_SESSION_ID_OFFSET = Long.BYTES;
-
-    private static final int COUNTER_STREAM_ID_OFFSET = COUNTER_SESSION_ID_OFFSET + Integer.BYTES;
-
-    private static final long DRAIN_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long DRAIN_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
     private final PlaneContext context;
     private final EmbeddedDriver driver;
@@ -62,6 +56,7 @@ public final class LatticePlane implements AutoCloseable {
     private final List<FramePublication> publications = new CopyOnWriteArrayList<>();
     private final List<FrameSubscription> subscriptions = new CopyOnWriteArrayList<>();
     private final List<MessageOutlet> outlets = new CopyOnWriteArrayList<>();
+    final ClosedStreams closedStreams;
     private final SendingThread sending;
     private final MessageTotals messageTotals = new MessageTotals();
     private final Metrics metrics;
@@ -76,6 +71,7 @@ public final class LatticePlane implements AutoCloseable {
         sending = new SendingThread("venation-messages", threadErrors(context), context.usesInvoker());
         sending.reportClaims(
                 context.claimDeadlineNs() > 0 ? context.claimDeadlineNs() : MessageSender.CLAIM_PATIENCE_NS);
+        closedStreams = new ClosedStreams(aeron, subscriptions, context);
         policy = new ChannelPolicy(context.isOpen());
         closeHandlerId = ownsClient() ? Aeron.NULL_VALUE : AeronClients.delayUnmapping(aeron);
         metrics = new Metrics(List.of(new CounterMetrics(aeron), messageTotals));
@@ -166,6 +162,7 @@ public final class LatticePlane implements AutoCloseable {
             return 0;
         }
         try {
+            closedStreams.doWork();
             return sending.doWork() + (ownsClient() ? AeronClients.invoke(aeron) : 0);
         } finally {
             client.gate.leave();
@@ -217,7 +214,8 @@ public final class LatticePlane implements AutoCloseable {
                         sealPool(publication),
                         policy,
                         client));
-        publications.removeIf(old -> old.isClosed() && isDrained(old));
+        frames.onClose = endPosition -> closedStreams.add(frames.aeronPublication(), endPosition);
+        publications.removeIf(FramePublication::isClosed);
         publications.add(frames);
         return frames;
     }
@@ -249,10 +247,10 @@ public final class LatticePlane implements AutoCloseable {
 
     private <T extends AutoCloseable> T publishMessages(
             final String channel, final int streamId, final Function<MessageOutlet, T> opener) {
-        outlets.removeIf(old -> old.publication.isClosed() && isDrained(old));
+        outlets.removeIf(old -> old.publication.isClosed());
         return publish(channel, streamId, (publication, counters) -> {
             final MessageOutlet outlet =
-                    new MessageOutlet(publication, counters, messageTotals, context, aeron, client);
+                    new MessageOutlet(publication, counters, messageTotals, context, aeron, client, closedStreams);
             final T opened = opener.apply(outlet);
             outlet.owner = opened;
             outlets.add(outlet);
@@ -453,7 +451,8 @@ public final class LatticePlane implements AutoCloseable {
 
     /**
      * Returns whether the plane and all its streams have ended. If an external driver stops, its planes end. A plane
-     * with an external driver also ends if its process pauses for 10 s; so does one with a named directory.
+     * with an external driver also ends if its process pauses for 10 s; so does one with a named directory. Its own driver ends it
+     * after {@linkplain EmbeddedDriver#failure() the loss of its files or of a thread}.
      * {@link PlaneContext#errorHandler()} receives the cause. Close the plane then and create another one.
      *
      * @return true after {@link #close()}, or if Aeron has closed the client.
@@ -463,13 +462,11 @@ public final class LatticePlane implements AutoCloseable {
     }
 
     /**
-     * Closes all streams: first the subscriptions, then the publications, whose open claims are aborted. Before it
-     * closes the publications, the method waits until the subscribers on this driver have read all committed frames and
-     * the driver has sent them, at most for {@link PlaneContext#closeTimeoutNs()}. Accepted messages are sent first. {@link
-     * PlaneContext#errorHandler()} receives the error of {@link MessagePublication#close()}.
+     * Closes the publications, waits until their data has arrived, and closes the subscriptions. Accepted messages are sent first, and open
+     * claims are aborted. Data has arrived when the subscribers on this driver have read it, and the drivers of the other ones have confirmed it.
      *
-     * <p>A driver in this process ends at that point and cannot retransmit frames that the network loses later. If the
-     * other end is remote, exchange a last message before you close, or use an external driver.
+     * <p>The wait ends if no reader has advanced for {@link PlaneContext#closeTimeoutNs()}. {@link PlaneContext#errorHandler()} then learns
+     * how many bytes of each stream are not known to have arrived. It also receives the error of {@link MessagePublication#close()}.
      */
     @Override
     public synchronized void close() {
@@ -485,14 +482,19 @@ public final class LatticePlane implements AutoCloseable {
     private void closeAll() {
         metrics.close();
         try {
-            CloseHelper.quietCloseAll(subscriptions);
+            closedStreams.beginClose();
+            closeUnattended();
             closeEach(publications);
             closeEach(outlets.stream().map(outlet -> outlet.owner).toList());
             sending.close();
             awaitDrained();
-            reportUnread();
         } finally {
-            client.gate.close();
+            try {
+                CloseHelper.quietCloseAll(subscriptions);
+                closedStreams.close();
+            } finally {
+                client.gate.close();
+            }
         }
     }
 
@@ -518,53 +520,50 @@ public final class LatticePlane implements AutoCloseable {
         }
     }
 
-    private void reportUnread() {
-        for (final MessageOutlet outlet : outlets) {
-            if (driver != null && !isDrained(outlet)) {
-                context.errorHandler()
-                        .onError(
-                                new IllegalStateException(
-                                        "streamId=" + outlet.publication.streamId()
-                                                + ": closed before a subscriber had all messages. If it was only slow, raise closeTimeoutNs"));
-            }
-        }
+    private void closeUnattended() {
+        subscriptions.stream().filter(FrameSubscription::isUnattended).forEach(CloseHelper::quietClose);
     }
 
     private void awaitDrained() {
-        final long deadlineNs = System.nanoTime() + context.closeTimeoutNs();
-        while (isBusy() && System.nanoTime() - deadlineNs < 0) {
-            AeronClients.await(aeron, DRAIN_PAUSE_NS);
-        }
-    }
-
-    private boolean isBusy() {
-        return subscriptions.stream().anyMatch(stream -> stream.calls.isBusyElsewhere())
-                || publications.stream().anyMatch(stream -> stream.calls.isBusyElsewhere() || !isDrained(stream))
-                || outlets.stream().anyMatch(outlet -> !outlet.publication.isClosed() || !isDrained(outlet));
-    }
-
-    private boolean isDrained(final FramePublication publication) {
-        return isDrained(publication.sessionId(), publication.streamId(), publication.endPosition());
-    }
-
-    private boolean isDrained(final MessageOutlet outlet) {
-        return isDrained(outlet.publication.sessionId(), outlet.publication.streamId(), outlet.closedPosition());
-    }
-
-    private boolean isDrained(final int sessionId, final int streamId, final long position) {
-        if (position <= 0 || aeron.isClosed()) {
-            return true;
-        }
-        final boolean[] isDrained = {true};
-        aeron.countersReader().forEach((counterId, typeId, keyBuffer, label) -> {
-            final boolean isReader = typeId == AeronCounters.DRIVER_SUBSCRIBER_POSITION_TYPE_ID
-                    || typeId == AeronCounters.DRIVER_SENDER_POSITION_TYPE_ID;
-            if (isReader
-                    && keyBuffer.getInt(COUNTER_SESSION_ID_OFFSET) == sessionId
-                    && keyBuffer.getInt(COUNTER_STREAM_ID_OFFSET) == streamId) {
-                isDrained[0] &= aeron.countersReader().getCounterValue(counterId) >= position;
+        long progressNs = System.nanoTime();
+        while (true) {
+            final boolean isPublishing = isPublishing(); // first, because a publication adds its stream when it ends
+            if (closedStreams.check()) {
+                progressNs = System.nanoTime();
             }
-        });
-        return isDrained[0];
+            if ((!isPublishing && closedStreams.isEmpty()) || !pause(progressNs)) {
+                break;
+            }
+            closeUnattended();
+        }
+        CloseHelper.quietCloseAll(subscriptions);
+        boolean hasTime = true;
+        while (hasTime && isLeaving()) {
+            hasTime = pause(progressNs);
+        }
+    }
+
+    /** Returns false if the timeout is over. */
+    private boolean pause(final long progressNs) {
+        if (System.nanoTime() - progressNs >= context.closeTimeoutNs()) {
+            return false;
+        }
+        AeronClients.await(aeron, DRAIN_PAUSE_NS);
+        return true;
+    }
+
+    private boolean isPublishing() {
+        return publications.stream().anyMatch(stream -> stream.calls.isBusyElsewhere())
+                || outlets.stream().anyMatch(outlet -> !outlet.publication.isClosed());
+    }
+
+    /** The senders of UDP streams learn how far they were read only if the driver sees the subscriptions close. */
+    private boolean isLeaving() {
+        return subscriptions.stream().anyMatch(stream -> stream.calls.isBusyElsewhere())
+                || (driver != null
+                        && !aeron.isClosed()
+                        && driver.hasCommands()
+                        && subscriptions.stream()
+                                .anyMatch(stream -> stream.channel().startsWith(CommonContext.UDP_CHANNEL)));
     }
 }

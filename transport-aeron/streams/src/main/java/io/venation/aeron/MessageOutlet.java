@@ -29,11 +29,13 @@ final class MessageOutlet implements FrameOutlet {
 
     private final StreamCounters totals;
     private final Aeron aeron;
+    private final ClosedStreams closedStreams;
     private final BooleanSupplier isConnected;
     private final UnsafeBuffer frame = new UnsafeBuffer(0, 0);
     private final int[] payloadLengths = new int[MessageEncoder.BATCH_LIMIT];
     private volatile boolean isAtEnd;
-    private volatile long closedPosition;
+    /** After the last frame, or 0. */
+    private long endPosition;
 
     MessageOutlet(
             final ExclusivePublication publication,
@@ -41,7 +43,9 @@ final class MessageOutlet implements FrameOutlet {
             final MessageTotals totals,
             final PlaneContext context,
             final Aeron aeron,
-            final PlaneClient client) {
+            final PlaneClient client,
+            final ClosedStreams closedStreams) {
+        this.closedStreams = closedStreams;
         this.publication = publication;
         this.counters = counters;
         this.totals = totals.of(publication);
@@ -80,7 +84,9 @@ final class MessageOutlet implements FrameOutlet {
         if (result == Publication.ADMIN_ACTION) {
             result = publication.offer(frame);
         }
-        if (result == Publication.BACK_PRESSURED) {
+        if (result >= 0) {
+            endPosition = result;
+        } else if (result == Publication.BACK_PRESSURED) {
             counters.backPressure();
         } else if (result == Publication.MAX_POSITION_EXCEEDED) {
             isAtEnd = true;
@@ -90,11 +96,6 @@ final class MessageOutlet implements FrameOutlet {
 
     boolean isConnected() {
         return client.test(isConnected);
-    }
-
-    /** Returns the stream position that the readers must reach after {@link #close}; 0 if there were no readers. */
-    long closedPosition() {
-        return closedPosition;
     }
 
     /** Sends while messages are left, until the subscribers have left or take nothing for the timeout of a close. */
@@ -116,11 +117,14 @@ final class MessageOutlet implements FrameOutlet {
     }
 
     void close() {
-        closedPosition = isConnected() ? publication.position() : 0;
-        client.run(() -> {
-            publication.close();
-            counters.close();
-        });
+        try {
+            closedStreams.add(publication, endPosition);
+        } finally {
+            client.run(() -> {
+                publication.close();
+                counters.close();
+            });
+        }
     }
 
     IllegalStateException unsent() {

@@ -133,13 +133,10 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
         return publication;
     }
 
-    long closedPosition() {
-        return outlet.closedPosition();
-    }
-
     /**
      * Sends the accepted messages, and closes the stream. Closing twice has no effect. With {@link PlaneContext#usesInvoker()}, call
-     * this method on the thread of the duty cycle.
+     * this method on the thread of the duty cycle. It does not wait until they are read. If they may not have arrived, {@link
+     * PlaneContext#errorHandler()} learns of it later, at the latest in {@link LatticePlane#close()}.
      *
      * @throws IllegalStateException if messages stay unsent, because all subscribers have left, or nothing could be sent for {@link
      *     PlaneContext#closeTimeoutNs()}. The stream is closed in this case too.

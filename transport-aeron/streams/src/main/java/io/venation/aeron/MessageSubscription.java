@@ -1,6 +1,5 @@
 package io.venation.aeron;
 
-import io.aeron.Subscription;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.venation.aeron.internal.stream.FrameImage;
 import io.venation.aeron.internal.stream.MessageTotals;
@@ -168,8 +167,8 @@ public final class MessageSubscription implements AutoCloseable {
         return frames.counters();
     }
 
-    Subscription aeronSubscription() {
-        return frames.aeronSubscription();
+    FrameSubscription frames() {
+        return frames;
     }
 
     /** Closes the stream. Messages that were not polled are lost. */
@@ -230,6 +229,7 @@ public final class MessageSubscription implements AutoCloseable {
             final int earlierCount = delivery.count();
             final int count = image.controlledPoll(this, FrameBatch.LIMIT);
             count(delivery.count() - earlierCount);
+            image.onDelivered(delivery.count() - earlierCount);
             if (decoder.hasPartial()) {
                 final long nowNs = clock.nanoTime();
                 heardNs = count > 0 ? nowNs : heardNs;

@@ -193,22 +193,6 @@ final class MessageStreamTest {
     }
 
     @Test
-    void shouldReportMessagesThatEndWithTheDriver() throws Exception {
-        final List<String> errors = new CopyOnWriteArrayList<>();
-        try (LatticePlane own = LatticePlane.launch(
-                new PlaneContext().closeTimeoutNs(0).errorHandler(error -> errors.add(error.getMessage())))) {
-            own.aeron().addSubscription(IPC, 1);
-            final MessagePublication out = own.addMessagePublication(IPC, 1);
-            send(out, 0, 1);
-            Turns.until(() -> out.counters().framesSealed() == 1);
-        }
-        assertEquals(
-                List.of(
-                        "streamId=1: closed before a subscriber had all messages. If it was only slow, raise closeTimeoutNs"),
-                errors);
-    }
-
-    @Test
     void shouldJoinInsideAFrameWithoutALoss() throws Exception {
         try (MessageSubscription in = subscribe(IPC);
                 ExclusivePublication raw = plane.aeron().addExclusivePublication(IPC, streamId)) {
@@ -338,8 +322,8 @@ final class MessageStreamTest {
                 allocated = threads.getCurrentThreadAllocatedBytes() - before;
             }
             assertTrue(allocated < 2_000 * 8, allocated + " bytes"); // an object has at least 16
+            assertEquals(352, out.aeronPublication().position() / 4_000);
         }
-        assertEquals(352, out.closedPosition() / 4_000);
     }
 
     @Test

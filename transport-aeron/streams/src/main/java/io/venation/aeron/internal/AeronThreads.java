@@ -2,6 +2,7 @@ package io.venation.aeron.internal;
 
 import io.aeron.Aeron;
 import io.venation.internal.Loops;
+import java.io.IOException;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
@@ -25,9 +26,21 @@ public final class AeronThreads implements ThreadFactory {
         this.errorHandler = errorHandler;
     }
 
-    /** Returns the error that has ended a thread of a client or of its driver, or null. Allocates nothing. */
+    /** Returns why a client or its driver can no longer work, or null. Allocates nothing. */
     public static Throwable failure(final Aeron aeron) {
         return aeron.context().threadFactory() instanceof AeronThreads threads ? threads.failure : null;
+    }
+
+    /** Returns a failure as one line for users. */
+    public static String sentence(final Throwable failure) {
+        return failure instanceof IOException ? failure.getMessage() : "a thread of Aeron has stopped after " + failure;
+    }
+
+    /** Keeps the first reason. Allocates nothing. */
+    public void fail(final Throwable error) {
+        if (failure == null) {
+            failure = error;
+        }
     }
 
     /** Creates the thread of the client. */
@@ -69,9 +82,7 @@ public final class AeronThreads implements ThreadFactory {
 
         private void mark(final Throwable error) {
             hasFailed = true;
-            if (failure == null) {
-                failure = error;
-            }
+            fail(error);
         }
 
         private void closeClient(final Throwable error) {

@@ -32,7 +32,7 @@ public final class AgentGate {
     /**
      * Returns false if the agent is closed. Otherwise the caller must {@link #leave}.
      *
-     * @throws AgentTerminationException if its plane or driver is closed, or has lost a thread.
+     * @throws AgentTerminationException if its plane or driver is closed, or can no longer work.
      */
     public boolean enter() {
         if (!own.enter()) {
@@ -42,8 +42,7 @@ public final class AgentGate {
         if (failure != null || !client.enter()) {
             own.leave();
             throw new AgentTerminationException(
-                    failure == null ? "the Aeron client is closed" : "a thread of Aeron has stopped after " + failure,
-                    failure);
+                    failure == null ? "the Aeron client is closed" : AeronThreads.sentence(failure), failure);
         }
         return true;
     }

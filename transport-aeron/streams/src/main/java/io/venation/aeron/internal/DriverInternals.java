@@ -1,5 +1,6 @@
 package io.venation.aeron.internal;
 
+import io.aeron.driver.Configuration;
 import io.aeron.driver.DriverConductorProxy;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
@@ -8,10 +9,12 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reaches the fields of Aeron's driver that have no accessor. Only {@link #conductor} is essential. The others save processor time. */
+/** Reaches the fields of Aeron's driver that have no accessor. Only {@link #conductor} is essential. The others save time. */
 public final class DriverInternals {
     private static final Logger LOGGER = LoggerFactory.getLogger(DriverInternals.class);
     private static final long MTU_OFFSET = offset(NetworkPublication.class, "mtuLength", int.class);
+    private static final long HEARTBEAT_OFFSET =
+            offset(NetworkPublication.class, "timeOfLastDataOrHeartbeatNs", long.class);
 
     private DriverInternals() {}
 
@@ -26,6 +29,14 @@ public final class DriverInternals {
     public static void setRunLength(final NetworkPublication publication, final int length) {
         if (hasRunLength()) {
             UnsafeApi.putInt(publication, MTU_OFFSET, length);
+        }
+    }
+
+    /** Lets a publication send its next heartbeat in its next turn. The driver's sender calls this method. */
+    public static void hastenHeartbeat(final NetworkPublication publication, final long nowNs) {
+        if (HEARTBEAT_OFFSET >= 0) {
+            UnsafeApi.putLong(
+                    publication, HEARTBEAT_OFFSET, nowNs - Configuration.PUBLICATION_HEARTBEAT_TIMEOUT_NS - 1);
         }
     }
 

@@ -34,7 +34,21 @@ public final class TermMemory {
     /** Bytes without pages in the sparse streams of this process. */
     private static final AtomicLong MISSING_BYTES = new AtomicLong();
 
+    private static final AtomicLong REFUSALS = new AtomicLong();
+
     private TermMemory() {}
+
+    /** Returns how many streams of this process have found no memory. */
+    public static long refusalCount() {
+        return REFUSALS.get();
+    }
+
+    /** Counts an error of a driver, if a stream has found no memory. */
+    public static void onError(final Throwable error) {
+        if (error instanceof StorageSpaceException || error.getCause() instanceof StorageSpaceException) {
+            REFUSALS.incrementAndGet();
+        }
+    }
 
     private static boolean isSparse(final UdpChannel channel) {
         return "true".equals(channel.channelUri().get(CommonContext.SPARSE_PARAM_NAME));
@@ -44,9 +58,13 @@ public final class TermMemory {
         return context.aeronDirectory().getUsableSpace() - MISSING_BYTES.get();
     }
 
-    /** Returns whether the memory suffices for one more stream now. */
+    /** Returns whether the memory suffices for one more stream now. If not, it counts a refusal. */
     public static boolean hasRoom(final MediaDriver.Context context, final int termLength) {
-        return LogBufferDescriptor.computeLogLength(termLength, PAGE_LENGTH) <= freeBytes(context);
+        final boolean hasRoom = LogBufferDescriptor.computeLogLength(termLength, PAGE_LENGTH) <= freeBytes(context);
+        if (!hasRoom) {
+            REFUSALS.incrementAndGet();
+        }
+        return hasRoom;
     }
 
     /**

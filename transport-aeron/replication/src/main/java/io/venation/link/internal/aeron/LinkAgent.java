@@ -197,13 +197,13 @@ public final class LinkAgent implements Agent, AutoCloseable {
      */
     @Override
     public int doWork() throws IOException {
-        if (context.aeron().isClosed()) {
-            throw new AgentTerminationException("the Aeron client is closed");
-        }
-        if (!turns.enter()) {
+        if (!turns.enter()) { // first, because it knows why a driver has failed
             return 0;
         }
         try {
+            if (context.aeron().isClosed()) {
+                throw new AgentTerminationException("the Aeron client is closed");
+            }
             final int inboundWork = server == null ? 0 : server.doWork();
             return switch (plan.part) {
                 case WHOLE -> site.doWork(inboundWork);

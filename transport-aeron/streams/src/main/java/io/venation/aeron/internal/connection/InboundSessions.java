@@ -35,7 +35,15 @@ public final class InboundSessions implements PeerConnection.Server {
     private static final long MEMORY_NS = TimeUnit.MINUTES.toNanos(1);
 
     /** A subscription. The type is that of the requests that it accepts. */
-    private record Target(int type, AutoCloseable owner, Subscription subscription) {}
+    private record Target(int type, AutoCloseable owner, Subscription subscription, Deliveries deliveries) {}
+
+    /** Knows how far the polls of a subscription have passed a session to the handler. */
+    public interface Deliveries {
+        long position(int sessionId, long takenPosition);
+    }
+
+    /** The parts of a subscription that this class uses. */
+    public record Reader(Subscription subscription, Deliveries deliveries) {}
 
     private final PlaneClient client;
     private final NetworkPaths paths;
@@ -67,7 +75,7 @@ public final class InboundSessions implements PeerConnection.Server {
             final int streamId,
             final int type,
             final Supplier<T> opener,
-            final Function<T, Subscription> subscription) {
+            final Function<T, Reader> readerOf) {
         if (isClosed) {
             throw new IllegalStateException("the receiver is closed");
         }
@@ -80,7 +88,8 @@ public final class InboundSessions implements PeerConnection.Server {
         }
         try {
             final T opened = opener.get();
-            targets.put(streamId, new Target(type, opened, subscription.apply(opened)));
+            final Reader reader = readerOf.apply(opened);
+            targets.put(streamId, new Target(type, opened, reader.subscription, reader.deliveries));
             return opened;
         } catch (final RuntimeException e) {
             targets.remove(streamId);
@@ -197,7 +206,7 @@ public final class InboundSessions implements PeerConnection.Server {
 
     /** Returns the sessions of a peer that have ended since the last call. */
     public synchronized List<StreamNotice> takeEnds(final DatagramPeer peer) {
-        final List<Inbound> ended = of(peer).filter(session -> session.hasEnded() && !session.isReported)
+        final List<Inbound> ended = of(peer).filter(session -> session.isOver() && !session.isReported)
                 .toList();
         ended.forEach(session -> session.isReported = true);
         return ended.stream().map(Inbound::status).toList();
@@ -245,10 +254,15 @@ public final class InboundSessions implements PeerConnection.Server {
             return target.subscription.isClosed() || (image != null && image.isClosed());
         }
 
+        /** The polls can still deliver the last frames of a session that has ended. */
+        boolean isOver() {
+            return hasEnded() && (target.subscription.isClosed() || position() == takenPosition());
+        }
+
         StreamNotice status() {
-            final boolean hasEnded = hasEnded(); // first, so that the position is final
+            final boolean isOver = isOver(); // first, so that the position is final
             final long position = position();
-            if (!hasEnded) {
+            if (!isOver) {
                 return request.with(StreamNotice.ACCEPTED, position, "");
             }
             return request.with(
@@ -261,6 +275,10 @@ public final class InboundSessions implements PeerConnection.Server {
         }
 
         private long position() {
+            return target.deliveries.position(request.sessionId(), takenPosition());
+        }
+
+        private long takenPosition() {
             if (image != null && !image.isClosed() && client.gate.enter()) {
                 try {
                     return image.position();

@@ -2,12 +2,15 @@ package io.venation.aeron.internal.driver;
 
 import io.aeron.Aeron;
 import io.aeron.driver.Configuration;
+import io.aeron.driver.FlowControlSupplier;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.StorageSpaceException;
 import io.venation.aeron.internal.AeronClients;
 import io.venation.aeron.internal.AeronThreads;
+import io.venation.aeron.internal.DriverInternals;
+import io.venation.aeron.internal.TermMemory;
 import io.venation.aeron.internal.encryption.ChannelNodes;
 import io.venation.aeron.internal.idle.DriverIdleStrategy;
 import io.venation.aeron.internal.idle.DriverTurns;
@@ -18,6 +21,7 @@ import io.venation.aeron.internal.idle.WorkingIdleStrategy;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.aeron.internal.receive.ReceiveGuard;
 import io.venation.aeron.internal.receive.ReceiveMemory;
+import io.venation.aeron.internal.send.ArrivalFlow;
 import io.venation.aeron.internal.send.SendPacing;
 import io.venation.nativehash.internal.ProcessDirectory;
 import io.venation.tuning.Profile;
@@ -28,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.SystemUtil;
@@ -39,6 +44,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
+import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
  * Assembles and owns the parts of an {@code EmbeddedDriver}. This class links only against one version of Aeron, so the caller checks
@@ -66,6 +72,9 @@ public final class RunningDriver implements AutoCloseable {
     private final Path directory;
     private final NanoClock nanoClock;
     private final EpochClock epochClock;
+    private final DriverWatch watch;
+    /** Null if Aeron hides it. */
+    private final RingBuffer commands;
     /** Sender, receiver and conductor of a driver with one thread. It is set before that thread starts. */
     private Agent shared;
     /** Of a thread that receives beside other threads of the driver. */
@@ -104,12 +113,24 @@ public final class RunningDriver implements AutoCloseable {
             if (named != null) {
                 named.onStarted();
             }
+            commands = DriverInternals.commands(driver.context());
+            watch = new DriverWatch(
+                    directory,
+                    List.of(
+                            driver.context().cachedNanoClock(),
+                            driver.context().senderCachedNanoClock(),
+                            driver.context().receiverCachedNanoClock()),
+                    named == null ? SharedMemory.WANTED_BYTES : 0,
+                    this::onFailure);
             aeron = connect(driver, sleep);
             if (settings.plane() != null) {
                 load.expectSilentStreams(driver.context().countersManager());
             }
             if (nodes == null) { // the thread of a node's driver has no turns for them
                 paths.publish();
+            }
+            if (hasThreads()) {
+                watch.start();
             }
             hasStarted = true;
         } catch (final InternalError | StorageSpaceException e) { // the first is a SIGBUS
@@ -123,6 +144,24 @@ public final class RunningDriver implements AutoCloseable {
                 CloseHelper.quietCloseAll(parts);
             }
         }
+    }
+
+    private boolean hasThreads() {
+        return settings.threadingMode() != ThreadingMode.INVOKER;
+    }
+
+    /** Stops the agents, and ends the streams of a plane. A client without a thread stays open, because this can be one of its calls. */
+    private void onFailure(final IOException cause, final boolean keepsStreams) {
+        threads.fail(cause);
+        settings.errorHandler().onError(cause);
+        if (!keepsStreams && settings.plane() != null && hasThreads()) {
+            CloseHelper.quietClose(aeron);
+        }
+    }
+
+    /** Returns whether the driver has yet to process a command of a client. */
+    public boolean hasCommands() {
+        return commands != null && commands.size() > 0;
     }
 
     private <T extends AutoCloseable> T own(final T part) {
@@ -139,7 +178,10 @@ public final class RunningDriver implements AutoCloseable {
                 .termBufferSparseFile(false)
                 .performStorageChecks(true)
                 .socketRcvbufLength(bufferLength)
-                .errorHandler(settings.errorHandler())
+                .errorHandler(error -> {
+                    TermMemory.onError(error);
+                    settings.errorHandler().onError(error);
+                })
                 .sharedThreadFactory(threads::newDriverThread)
                 .sharedNetworkThreadFactory(threads::newDriverThread)
                 .senderThreadFactory(threads::newDriverThread)
@@ -153,6 +195,13 @@ public final class RunningDriver implements AutoCloseable {
                 .multicastFlowControlSupplier(pacing)
                 .nanoClock(nanoClock)
                 .epochClock(epochClock);
+        if (settings.plane() != null) { // the sessions of the other drivers confirm their data themselves
+            final FlowControlSupplier flows =
+                    (channel, streamId, id) -> new ArrivalFlow(pacing.newInstance(channel, streamId, id));
+            context.unicastFlowControlSupplier(flows)
+                    .multicastFlowControlSupplier(flows)
+                    .congestControlSupplier(PositionReports.around(guard));
+        }
         if (isNamed) { // an application's channels rely on the window and the timeouts of Aeron's own settings
             context.dirDeleteOnStart(true)
                     .dirDeleteOnShutdown(false)
@@ -229,7 +278,7 @@ public final class RunningDriver implements AutoCloseable {
         final AgentInvoker agents = driver.sharedAgentInvoker();
         if (agents != null) {
             final AgentInvoker invoker = own(new AgentInvoker(
-                    settings.errorHandler(), null, new InvokedDriver(() -> agents.invoke() + runPaths())));
+                    settings.errorHandler(), null, new InvokedDriver(() -> agents.invoke() + runPaths() + watch.poll())));
             invoker.start();
             client.useConductorAgentInvoker(true).driverAgentInvoker(invoker);
         }
@@ -245,7 +294,12 @@ public final class RunningDriver implements AutoCloseable {
 
     @Override
     public void close() {
+        AeronClients.withoutInterrupt(() -> CloseHelper.quietClose(watch::stop));
         AeronClients.close(aeron);
-        AeronClients.withoutInterrupt(() -> CloseHelper.quietCloseAll(parts));
+        if (watch.isStalled()) { // Aeron waits for its threads without a limit, so the process would never end
+            Thread.ofPlatform().daemon().name("venation-driver-close").start(() -> CloseHelper.quietCloseAll(parts));
+        } else {
+            AeronClients.withoutInterrupt(() -> CloseHelper.quietCloseAll(parts));
+        }
     }
 }

@@ -381,6 +381,11 @@ final class PacedFlow extends UnicastFlowControl {
                 : senderPosition;
     }
 
+    /** Sends the end of the stream at once, because a close waits for the answer. Aeron would wait up to 100 ms. */
+    void announceEnd(final long nowNs) {
+        DriverInternals.hastenHeartbeat(publication, nowNs);
+    }
+
     private void onDrained(final long nowNs) {
         if (strength != null) {
             strength.onDrained(nowNs);

@@ -23,6 +23,7 @@ import io.venation.receipt.ReceiptFlyweight;
 import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
 import io.venation.seal.RejectReason;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -106,13 +107,17 @@ public final class FrameImage {
     private boolean isPolling;
     private boolean isEnded;
 
-    /** The sequence after the last valid frame, if the image has short frames or must be continuous. */
+    /** The sequence after the last valid frame. */
     private long verifiedEnd = FrameVerifier.ANY_SEQUENCE;
 
     /** Whether {@link #verifiedEnd} still comes from the publisher's former image. */
     private boolean isResuming;
 
-    private final boolean reportsGap;
+    /** Whether the image has ended before the data that its publisher had announced. */
+    private boolean hasHole;
+
+    /** The polling thread releases it, and any thread acquires it. */
+    private final AtomicLong deliveredPosition;
 
     /**
      * Reads the image of a file transfer, in which sequences are consecutive.
@@ -161,7 +166,7 @@ public final class FrameImage {
         this.mode = mode;
         this.onLink = onLink;
         this.isNumbered = isNumbered;
-        reportsGap = isNumbered || intake == Intake.SHORT;
+        deliveredPosition = new AtomicLong(image.joinPosition());
         this.nextSequence = firstSequence;
         this.counters = counters;
         frame = new FrameView(image.sessionId());
@@ -291,6 +296,7 @@ public final class FrameImage {
             oldest.requireSuccess();
             run = oldest;
             countVerified();
+            trackSequences();
         }
         return true;
     }
@@ -405,13 +411,35 @@ public final class FrameImage {
         return assembler == null || run.index == run.count && !assembler.hasBroken();
     }
 
-    /** Rejects an incomplete frame after the image has closed. Returns the number of rejected messages. */
+    /** Records after a poll how far the data has reached the handler. The count is that of the frames or messages of the poll. */
+    public void onDelivered(final int count) {
+        if (isDrained()) {
+            deliveredPosition.setRelease(image.position());
+        } else { // each has at least one byte, so that other threads see the progress
+            deliveredPosition.setRelease(Math.min(deliveredPosition.getPlain() + count, image.position() - 1));
+        }
+    }
+
+    /** Returns a position up to which all data was delivered. It can be lower than that of the image. Any thread. */
+    public long deliveredPosition() {
+        return deliveredPosition.getAcquire();
+    }
+
+    /** Finds out whether the end of a closed image is missing. If so, {@link #abandon} reports it. */
+    public boolean findHole(final PlaneClient client) {
+        hasHole = image.position() < client.announcedPosition(image);
+        return hasHole;
+    }
+
+    /** Rejects an incomplete frame or a missing end after the image has closed. Returns the number of rejected messages. */
     public int abandon(final RejectHandler rejects) {
-        if (isStopped || assembler == null || !assembler.hasPartial()) {
+        final boolean hasPartial = assembler != null && assembler.hasPartial();
+        if (isStopped || !(hasPartial || hasHole)) {
             return 0;
         }
-        counters.rejected(RejectReason.LENGTH);
-        rejects.onRejected(assembler.removePartial(), RejectReason.LENGTH);
+        final RejectReason reason = hasPartial ? RejectReason.LENGTH : RejectReason.SEQUENCE;
+        counters.rejected(reason);
+        rejects.onRejected(hasPartial ? assembler.removePartial() : image.position(), reason);
         return 1;
     }
 
@@ -461,12 +489,13 @@ public final class FrameImage {
             nextSequence += run.count;
         }
         countVerified();
-        if (reportsGap && run.good != 0) {
-            trackSequences();
-        }
+        trackSequences();
     }
 
     private void trackSequences() {
+        if (run.good == 0) {
+            return;
+        }
         final int first = Long.numberOfTrailingZeros(run.good);
         final boolean hasGap = isResuming && receipt.wrap(receipts(first)).sequence() - first > verifiedEnd;
         isResuming = false;

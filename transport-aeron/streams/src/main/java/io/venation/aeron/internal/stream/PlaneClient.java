@@ -1,6 +1,8 @@
 package io.venation.aeron.internal.stream;
 
 import io.aeron.Aeron;
+import io.aeron.AeronCounters;
+import io.aeron.Image;
 import io.venation.aeron.internal.AeronClients;
 import io.venation.internal.CallGate;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.agrona.LangUtil;
+import org.agrona.concurrent.status.CountersReader;
 
 /**
  * Shares the Aeron client of a plane among its streams. It keeps the client's memory mapped while a stream uses it, and keeps the interrupts
@@ -80,6 +83,21 @@ public final class PlaneClient {
                 || aeron.conductorAgentInvoker() != null
                 || !(aeron.context().clientLock() instanceof final ReentrantLock lock)
                 || lock.isHeldByCurrentThread();
+    }
+
+    /** Returns up to which position the driver knows that an ended image had data. The caller is inside the gate. */
+    public long announcedPosition(final Image image) {
+        final long endPosition = image.endOfStreamPosition();
+        if (endPosition != Long.MAX_VALUE) {
+            return endPosition;
+        }
+        if (aeron.isClosed()) {
+            return 0;
+        }
+        final CountersReader counters = aeron.countersReader();
+        final int counterId = counters.findByTypeIdAndRegistrationId(
+                AeronCounters.DRIVER_RECEIVER_HWM_TYPE_ID, image.correlationId());
+        return counterId == CountersReader.NULL_COUNTER_ID ? 0 : counters.getCounterValue(counterId);
     }
 
     public void onStrayClaim() {

@@ -2,7 +2,6 @@ package io.venation.cli.internal.command.machine;
 
 import io.aeron.CommonContext;
 import io.aeron.exceptions.AeronException;
-import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LatticePlane;
 import io.venation.aeron.PlaneContext;
 import io.venation.cli.VenationMain;
@@ -52,9 +51,6 @@ public final class DriverCommand implements VenationCommand {
     @SuppressWarnings("UnusedVariable") // declares the option, which is read before the command runs
     private ConfigFile config;
 
-    /** Has ended a thread of the driver; null while it runs. */
-    private volatile Error fatal;
-
     /** Creates the command for {@code ServiceLoader}. */
     public DriverCommand() {}
 
@@ -66,14 +62,14 @@ public final class DriverCommand implements VenationCommand {
         try (LatticePlane plane = LatticePlane.launch(new PlaneContext()
                 .aeronDirectoryName(name)
                 .usesInvoker(false)
-                .lineOptions(line.options())
-                .errorHandler(this::onError))) {
+                .lineOptions(line.options()))) {
             plane.aeron().context().closeLingerDurationNs(0);
             plane.aeron().close(); // unused, and it would time out if this process pauses
             Console.of(spec).error("media driver in " + name + " until interrupted; its streams are not encrypted");
             while (Signals.pause(PAUSE_NS) && !ParentProcess.isOrphan()) {
-                if (fatal != null) {
-                    throw new CommandFailure("the media driver has stopped: " + fatal, fatal);
+                if (plane.driver().failure() != null) {
+                    throw new CommandFailure(
+                            "the media driver has stopped: " + plane.driver().failure());
                 }
             }
             return VenationMain.EXIT_OK;
@@ -87,12 +83,5 @@ public final class DriverCommand implements VenationCommand {
             throw new ParameterException(spec.commandLine(), "-D" + name + ": must start with aeron.");
         }
         System.setProperty(name, value);
-    }
-
-    private void onError(final Throwable error) {
-        if (error instanceof final Error e) {
-            fatal = e;
-        }
-        EmbeddedDriver.logError(error);
     }
 }

@@ -2,6 +2,7 @@ package io.venation.cli.internal.command.machine;
 
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
+import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.FrameBatch;
 import io.venation.aeron.FrameBlock;
 import io.venation.aeron.FrameBlockHandler;
@@ -42,12 +43,17 @@ final class StreamSpeed implements FrameBlockHandler {
      * @return GB of payload per second.
      */
     static double measure(final Profile profile, final boolean isIpc, final long durationNs) throws IOException {
-        try (LatticePlane plane = LatticePlane.launch(new PlaneContext(profile).closeTimeoutNs(0))) {
+        final StreamSpeed speed = new StreamSpeed();
+        final PlaneContext context = new PlaneContext(profile).closeTimeoutNs(0).errorHandler(error -> {
+            if (!speed.isOver) { // the last frames stay unread
+                EmbeddedDriver.logError(error);
+            }
+        });
+        try (LatticePlane plane = LatticePlane.launch(context)) {
             final FrameSubscription subscription =
                     plane.addSubscription(isIpc ? "aeron:ipc" : "aeron:udp?endpoint=127.0.0.1:0", STREAM_ID);
             final String channel = isIpc ? "aeron:ipc" : "aeron:udp?endpoint=" + endpoint(subscription);
             final FramePublication publication = plane.addPublication(channel, STREAM_ID);
-            final StreamSpeed speed = new StreamSpeed();
             final CompletableFuture<Void> sender = CompletableFuture.runAsync(
                     () -> speed.send(publication), task -> new Thread(task, "venation-tune").start());
             try {
