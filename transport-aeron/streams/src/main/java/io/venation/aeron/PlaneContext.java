@@ -591,7 +591,7 @@ public final class PlaneContext implements Cloneable {
     }
 
     /**
-     * Returns how long {@link LatticePlane#close()} waits until committed frames are read. The default is 5 s.
+     * Returns how long {@link LatticePlane#close()} waits for readers that make no progress. The default is 5 s.
      *
      * @return nanoseconds.
      */

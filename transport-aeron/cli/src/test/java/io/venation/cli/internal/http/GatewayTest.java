@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 import com.sun.net.httpserver.HttpServer;
 import io.venation.aeron.FreePort;
+import io.venation.aeron.internal.socket.FakeOwners;
 import io.venation.aeron.internal.socket.LocalUsers;
 import io.venation.cli.CommandRun;
 import io.venation.cli.internal.option.StoredPath;
@@ -171,6 +172,23 @@ final class GatewayTest {
                                 GatewayTest::frame,
                                 folder.resolve("store").toString())));
         port = Integer.parseInt(page.address().replaceAll(".*:|/", ""));
+    }
+
+    @Test
+    void shouldShowAnotherUserNothing() throws Exception {
+        final FakeOwners owners = new FakeOwners(FakeOwners.SELF);
+        owners.giveRest(FakeOwners.OTHER);
+        final LocalUsers users = ownUser();
+        users.owners(owners);
+        final int ownPort = FreePort.find();
+        final Gateway gateway = new Gateway(NAMES::get, GatewayTest::frame, "store");
+        try (PageServer _ =
+                PageServer.open(ownPort, null, users, new PageServer.Content("test", List.of(), Map::of, gateway))) {
+            for (final String path : List.of("/", "/status", "/metrics", "/live")) {
+                assertStatus(403, request(ownPort, "GET", "localhost:" + ownPort, path));
+                assertStatus(403, request(ownPort, "GET", "my-site.localhost:" + ownPort, path));
+            }
+        }
     }
 
     private static LocalUsers ownUser() {

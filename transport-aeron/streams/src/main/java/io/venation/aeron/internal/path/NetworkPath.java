@@ -389,7 +389,7 @@ public final class NetworkPath {
         return socket;
     }
 
-    public InetSocketAddress openAddress() {
+    InetSocketAddress openAddress() {
         return openAddress;
     }
 

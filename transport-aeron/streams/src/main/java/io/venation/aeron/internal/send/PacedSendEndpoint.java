@@ -376,10 +376,14 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
         return transmit(buffer, flow, isSetup);
     }
 
-    /** Checks the only destination of a stream, which can be null. {@link #sendHook} checks each of several. */
+    /**
+     * Checks the only destination of a stream, which can be null. {@link #sendHook} checks each of several. A path uses another socket, and
+     * has a destination on loopback only on an emulated line.
+     */
     private boolean maySend(final PacedFlow flow) {
         return filter == null
                 || connectAddress == null
-                || filter.maySend(flow == null || flow.path() == null ? connectAddress : flow.path().openAddress());
+                || (flow != null && flow.path() != null)
+                || filter.maySend(connectAddress);
     }
 }
