@@ -175,12 +175,16 @@ final class SitesTest {
             assertEquals(0L, b.produce(Wire.batch(7, 0, 0, "first")));
             assertEquals(1L, b.produce(Wire.batch(7, 0, 1, "second")));
             Broker.await(() -> atB.committed("billing").equals(1L));
+            for (final int epoch : List.of(0, LeaderEpochs.FIRST)) {
+                assertEquals(Errors.NONE, atB.commit(Wire.commitRequest("stale-" + epoch, 2, epoch)));
+                assertEquals(2L, atB.committed("stale-" + epoch));
+            }
         }
         Broker.await(() -> isProven(b.broker.directory, "second"));
         try (KafkaConsumer<String, String> consumer = a.broker.consumer()) {
             consumer.assign(List.of(Broker.PARTITION));
             assertEquals(
-                    List.of(0, 1),
+                    List.of(LeaderEpochs.FIRST, LeaderEpochs.FIRST + 1),
                     Broker.poll(consumer, 2).stream()
                             .map(record -> record.leaderEpoch().orElseThrow())
                             .toList());
@@ -243,7 +247,7 @@ final class SitesTest {
                             .partitions()
                             .getFirst()
                             .leaderEpoch()
-                    > 1);
+                    > LeaderEpochs.FIRST + 1);
         }
     }
 
@@ -327,8 +331,11 @@ final class SitesTest {
                             .offset());
         }
         try (Wire wire = b.broker.connect()) {
-            assertEquals(Errors.NONE, wire.commit(Wire.commitRequest("billing", 3, 0)));
+            assertEquals(Errors.NONE, wire.commit(Wire.commitRequest("billing", 1, LeaderEpochs.FIRST)));
+            assertEquals(Errors.ILLEGAL_GENERATION, wire.commit(Wire.commitRequest("billing", 3, LeaderEpochs.FIRST)));
             assertEquals(1L, wire.committed("billing"));
+            assertEquals(Errors.NONE, wire.commit(Wire.commitRequest("billing", 4, 0)), "0 is no epoch");
+            assertEquals(4L, wire.committed("billing"));
         }
         a.link.promote(LinkProtocol.streamName(a.broker.directory));
         assertEquals(4L, a.produce(Wire.batch(7, 0, 1, "lost", "lost")));
