@@ -168,6 +168,12 @@ public class StoreLedger implements StateMachine {
                 Arrays.copyOfRange(bytes.array(), LatticeFrame.LENGTH, length));
     }
 
+    /** Returns whether an entry is the head or a part of the shard map. Each main ledger has them, and they contain no data of users. */
+    public static boolean isLayout(final byte... key) {
+        return Arrays.equals(key, HEAD)
+                || key.length == PREFIX_LENGTH + 1 && Arrays.equals(key, key('m', key[PREFIX_LENGTH]));
+    }
+
     /** Returns the wanted roots in a certified state of the ledger, with the snapshots that have a name. */
     public static List<Digest> roots(final CertifiedMap ledger) {
         final List<Digest> roots = new ArrayList<>();

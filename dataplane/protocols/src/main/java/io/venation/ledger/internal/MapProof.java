@@ -14,10 +14,10 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -25,7 +25,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Proves the value of a key in the {@link OrderedMap} of a ledger, or that the map does not contain the key. Anyone can check it
  * offline: it contains the frames from the root of a certified state to the key. So it also shows the other entries of these
- * frames. Check {@link #otherKeyCount} before you pass it on.
+ * frames. Check {@link #otherKeys} before you pass it on.
  *
  * @param state  that is certified.
  * @param key    to look up.
@@ -82,20 +82,20 @@ public record MapProof(StateProof state, byte[] key, byte[] value, List<byte[]> 
         return Arrays.copyOf(frame, length);
     }
 
-    /** Returns the number of other keys of the map that the proof shows. It shows the values of those in the leaf too. */
-    public int otherKeyCount() {
-        final Set<ByteBuffer> keys = new HashSet<>();
+    /** Returns the other keys of the map that the proof shows. It shows the values of those in the leaf too. */
+    public List<byte[]> otherKeys() {
+        final Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
         final int statePathLength = frames.getFirst()[TreeNodeLayout.LEVEL_OFFSET] + 1;
         for (final byte[] frame : frames.subList(statePathLength, frames.size())) {
             final ByteBuffer node =
                     ByteBuffer.wrap(Arrays.copyOf(frame, LatticeFrame.LENGTH)).order(ByteOrder.LITTLE_ENDIAN);
             for (int i = 0; i < node.getChar(TreeNodeLayout.COUNT_OFFSET); i++) {
                 final int entry = node.getChar(TreeNodeLayout.boundOffset(i));
-                keys.add(node.slice(entry + 1, Byte.toUnsignedInt(node.get(entry))));
+                keys.add(Arrays.copyOfRange(node.array(), entry + 1, entry + 1 + Byte.toUnsignedInt(node.get(entry))));
             }
         }
-        keys.remove(ByteBuffer.wrap(key));
-        return keys.size();
+        keys.remove(key);
+        return List.copyOf(keys);
     }
 
     /** Returns the contents of a file with the proof. */

@@ -97,7 +97,7 @@ final class MapProofTest {
                     IntStream.range(0, count)
                             .filter(i -> i != number && text.contains(new String(key(i), UTF_8)))
                             .count(),
-                    proof.otherKeyCount());
+                    proof.otherKeys().size());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.venation.cli.internal.command.ledger;
 
+import io.venation.cam.internal.StoreLedger;
 import io.venation.cli.internal.option.RunningNodeOption;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.host.NodeClient;
@@ -50,8 +51,11 @@ final class LedgerOption extends RunningNodeOption {
      */
     byte[] prove(final NodeClient client, final MapProof value, final boolean isDisclosing) throws IOException {
         final NamedProof named = name == null ? null : withDefinition(client, value);
-        final int otherCount =
-                value.otherKeyCount() + (named == null ? 0 : named.definition().otherKeyCount());
+        final MapProof ofMain = named == null ? value : named.definition();
+        final long otherCount = (named == null ? 0 : value.otherKeys().size())
+                + ofMain.otherKeys().stream()
+                        .filter(key -> !StoreLedger.isLayout(key))
+                        .count();
         if (otherCount > 0 && !isDisclosing) {
             throw new CommandFailure("the proof contains whole frames, so it would disclose " + otherCount
                     + (otherCount == 1 ? " other entry" : " other entries")
