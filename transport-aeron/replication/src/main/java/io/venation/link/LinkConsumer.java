@@ -5,6 +5,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.RetentionHold;
 import io.venation.journal.internal.ConsumerFile;
 import io.venation.journal.internal.Consumers;
+import io.venation.journal.internal.Expiry;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.JournalLock;
 import io.venation.journal.internal.ReadPosition;
@@ -156,7 +157,7 @@ public final class LinkConsumer implements AutoCloseable {
 
     private long firstKept() throws IOException {
         if (control.isContentDecided() && control.content() == StreamContent.BYTES) {
-            return control.first();
+            return Math.max(control.first(), Expiry.end(control));
         }
         final long readable = control.readable();
         try (LinkMessageReader messages = LinkMessageReader.open(directory)) {
@@ -198,7 +199,7 @@ public final class LinkConsumer implements AutoCloseable {
     /** Does the same as {@link #messages()} for a byte stream. */
     public synchronized LinkReader frames() throws IOException {
         closeReader();
-        final LinkReader frames = new LinkReader(directory, control.first(), Kernels.select());
+        final LinkReader frames = LinkReader.open(directory, Kernels.select());
         reader = frames;
         frames.frames().requireContent();
         resume(frames.frames(), frames::next, frames::seek);

@@ -4,6 +4,7 @@ import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.internal.CallGate;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.Expiry;
 import io.venation.journal.internal.StreamContent;
 import io.venation.link.internal.ZstdCodec;
 import io.venation.link.internal.read.CatchUp;
@@ -62,6 +63,10 @@ public final class LinkMessageReader implements AutoCloseable {
     /** The negative result of the last poll, or 0. */
     private int obstacle;
 
+    /** The messages before this number had expired when the reader was last moved. Later expiry does not overtake a running reader. */
+    private long expiredEnd;
+
+    private boolean readsExpired;
     private MessageLoss loss;
     private long lostNumber;
     private boolean isPolling;
@@ -118,6 +123,20 @@ public final class LinkMessageReader implements AutoCloseable {
     }
 
     /**
+     * Lets this reader also deliver expired messages whose segments are still there, for the link's own classes. It returns to the first one.
+     *
+     * @return this reader.
+     * @throws IOException if the disk fails.
+     */
+    public LinkMessageReader readExpired() throws IOException {
+        readsExpired = true;
+        if (expiredEnd > 0) {
+            seekToFirst();
+        }
+        return this;
+    }
+
+    /**
      * Sets the handler for notes of gaps, which are otherwise logged as warnings. A poll calls it before the message that follows the
      * gap, and does not count the call. Each reader that starts at that message gets the note again.
      *
@@ -162,7 +181,7 @@ public final class LinkMessageReader implements AutoCloseable {
     }
 
     private int deliver() throws IOException {
-        int result = 1;
+        int result = next() < expiredEnd ? NOT_KEPT : 1;
         final int count;
         enter();
         isPolling = true;
@@ -218,6 +237,7 @@ public final class LinkMessageReader implements AutoCloseable {
             final int available = frames.fetch();
             if (available == FrameCursor.REWOUND) {
                 moveTo(frames.passForks(next()));
+                expiredEnd = Math.min(expiredEnd, Expiry.end(control()));
             } else if (available <= 0 || !takesAnyNumber || !MessageLayout.isValid(frames.payloadAddress())) {
                 return available;
             } else if (isInsideMessage(frames.payloadAddress())) {
@@ -293,12 +313,12 @@ public final class LinkMessageReader implements AutoCloseable {
 
     /**
      * Returns whether the last poll has stopped at a frame that is damaged or lost, so that another site can repair it. That is false
-     * for a message that is too long, that the retention has deleted, or that lies in a recorded gap.
+     * for a message that is too long, that has expired or is deleted, or that lies in a recorded gap.
      *
      * @throws IOException if the disk fails.
      */
     public boolean isRepairable() throws IOException {
-        if (obstacle != NOT_KEPT) {
+        if (obstacle != NOT_KEPT || next() < expiredEnd) {
             return obstacle == DAMAGED;
         }
         try (MessageSearch search = search()) {
@@ -327,6 +347,7 @@ public final class LinkMessageReader implements AutoCloseable {
             } finally {
                 gate.leave();
             }
+            passExpired();
         }
         return next();
     }
@@ -343,7 +364,19 @@ public final class LinkMessageReader implements AutoCloseable {
         }
         requireIdle();
         frames.ignoreForks();
+        noteExpiry();
         moveTo(number);
+    }
+
+    private void noteExpiry() {
+        expiredEnd = readsExpired ? 0 : Expiry.end(control());
+    }
+
+    private void passExpired() throws IOException {
+        noteExpiry();
+        if (next() < expiredEnd) {
+            moveTo(expiredEnd);
+        }
     }
 
     /**
@@ -397,6 +430,7 @@ public final class LinkMessageReader implements AutoCloseable {
             }
             gate.leave();
         }
+        passExpired();
     }
 
     /** Returns whether the reader has found no message that starts, so that {@link #next()} is only a lower limit. */

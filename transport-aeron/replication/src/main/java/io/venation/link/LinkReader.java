@@ -5,6 +5,7 @@ import io.venation.hashing.FrameKernels;
 import io.venation.internal.CallGate;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
+import io.venation.journal.internal.Expiry;
 import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.StreamContent;
 import io.venation.link.internal.read.CatchUp;
@@ -56,6 +57,9 @@ public final class LinkReader implements AutoCloseable {
     private final UnsafeBuffer payload = new UnsafeBuffer(0, 0);
     private final CallGate gate;
 
+    /** The frames before this one had expired when the reader was last moved. Later expiry does not overtake a running reader. */
+    private long expiredEnd;
+
     /**
      * Opens a journal.
      *
@@ -68,7 +72,28 @@ public final class LinkReader implements AutoCloseable {
         this.directory = directory;
         frames = new FrameCursor(directory, StreamContent.BYTES, kernels);
         frames.moveTo(from);
+        expiredEnd = Expiry.end(control());
         gate = new CallGate(frames::close);
+    }
+
+    /**
+     * Opens a journal at its first frame that is kept and has not expired.
+     *
+     * @param directory of the journal.
+     * @param kernels   of the calling thread.
+     * @return the reader.
+     * @throws IOException if the directory contains no journal.
+     */
+    public static LinkReader open(final Path directory, final FrameKernels kernels) throws IOException {
+        final LinkReader reader = new LinkReader(directory, 0, kernels);
+        reader.seekToFirst();
+        return reader;
+    }
+
+    /** Continues at the first frame that is kept and has not expired. */
+    public void seekToFirst() {
+        seek(control().first());
+        frames.moveTo(Math.max(next(), expiredEnd));
     }
 
     /**
@@ -111,6 +136,10 @@ public final class LinkReader implements AutoCloseable {
         int count = frames.fetch();
         for (; count == FrameCursor.REWOUND; count = frames.fetch()) {
             frames.moveTo(frames.passForks(next()));
+            expiredEnd = Math.min(expiredEnd, Expiry.end(control()));
+        }
+        if (next() < expiredEnd) {
+            return NOT_KEPT;
         }
         return count <= 0 ? count : deliver(handler, count);
     }
@@ -148,7 +177,11 @@ public final class LinkReader implements AutoCloseable {
     public long skip() throws IOException {
         enter();
         try {
-            frames.skip();
+            if (next() >= expiredEnd) {
+                frames.skip();
+            }
+            expiredEnd = Expiry.end(control());
+            frames.moveTo(Math.max(next(), expiredEnd));
         } finally {
             gate.leave();
         }
@@ -163,6 +196,7 @@ public final class LinkReader implements AutoCloseable {
     public void seek(final long sequence) {
         frames.ignoreForks();
         frames.moveTo(sequence);
+        expiredEnd = Expiry.end(control());
     }
 
     /**

@@ -4,7 +4,6 @@ import io.venation.internal.Loops;
 import io.venation.internal.Timers;
 import io.venation.internal.WakingThread;
 import io.venation.journal.JournalControl;
-import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
@@ -255,7 +254,6 @@ final class Keeper implements AutoCloseable {
                         "was deleted or replaced, and now has another stream. Restore it, or start the site again to use the new stream");
             }
             opened.signal().add(listener);
-            opened.set(Gauge.WANTS_WATERMARK, 1);
             control = opened;
             wakeCursors();
         }

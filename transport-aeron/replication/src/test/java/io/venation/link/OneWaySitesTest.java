@@ -89,7 +89,7 @@ final class OneWaySitesTest {
 
     private List<String> read(final Path directory) throws IOException {
         received.clear();
-        try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
+        try (LinkMessageReader reader = LinkMessageReader.open(directory).readUnacknowledged()) {
             while (reader.next() < reader.end()) {
                 assertTrue(reader.poll(handler, 100) >= 0);
             }
@@ -122,7 +122,7 @@ final class OneWaySitesTest {
         final Site.Builder builder = Site.builder(home).keys(keys).peer("site-a");
         try (Site site = builder.stream(directory).start()) {
             site.awaitCaughtUp(Duration.ofMinutes(1)); // the first connection creates the journal
-            try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
+            try (LinkMessageReader reader = LinkMessageReader.open(directory).readUnacknowledged()) {
                 application.run(reader);
             }
         }

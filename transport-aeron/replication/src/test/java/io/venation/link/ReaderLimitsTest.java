@@ -10,6 +10,7 @@ import io.venation.MemoryFolder;
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
+import io.venation.journal.internal.Expiry;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.peer.OwnSite;
@@ -132,6 +133,43 @@ final class ReaderLimitsTest {
             assertThrows(StoreException.class, consumer::share);
             write(journal, 1);
             assertEquals(List.of(500L), readUntil(0, consumer.messages()));
+        }
+    }
+
+    @Test
+    void shouldHideExpiredMessagesExceptFromARunningReader() throws Exception {
+        try (MessageJournal journal = new MessageJournal(directory, false);
+                LinkMessageReader running = LinkMessageReader.open(directory)) {
+            journal.batch(10, 10, 10, 10);
+            Expiry.raise(running.control(), 3, running.control().state().epoch().id());
+            assertEquals(numbers(0, 4), readUntil(0, running));
+            try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
+                assertEquals(numbers(3, 4), readUntil(0, reader));
+                reader.seek(1);
+                assertEquals(List.of(), readUntil(LinkMessageReader.NOT_KEPT, reader));
+                assertEquals(3, reader.skip());
+                assertEquals(numbers(0, 4), readUntil(0, reader.readExpired()));
+            }
+        }
+    }
+
+    @Test
+    void shouldHideExpiredFrames() throws Exception {
+        try (LinkWriter writer =
+                LinkWriter.open(directory, Kernels.select(), new Acknowledgement.Durable(), Retention.ALL)) {
+            for (int i = 0; i < 3; i++) {
+                assertEquals(i, writer.offer(MessageJournal.message(i, 5), 0, 5));
+            }
+        }
+        try (JournalControl control = JournalControl.open(directory)) {
+            Expiry.raise(control, 2, control.state().epoch().id());
+        }
+        try (LinkReader reader = LinkReader.open(directory, Kernels.select())) {
+            assertEquals(2, reader.next());
+            reader.seek(0);
+            assertEquals(LinkReader.NOT_KEPT, reader.poll((_, _, _, _) -> {}));
+            assertEquals(2, reader.skip());
+            assertEquals(1, reader.poll((_, _, _, _) -> {}));
         }
     }
 

@@ -99,7 +99,8 @@ public final class LinkStatusText {
                 long damagedSegments,
                 long missingFrames,
                 Long scrubbedMs,
-                List<Gap> recordedGaps) {}
+                List<Gap> recordedGaps,
+                List<String> tails) {}
         return new Health(
                 new Role(status.role(), status.isWritable(), status.epoch(), status.epochId()),
                 status.damagedSegments(),
@@ -107,7 +108,8 @@ public final class LinkStatusText {
                 status.scrubbedMs() == 0 ? null : status.scrubbedMs(),
                 status.gaps().stream()
                         .map(gap -> new Gap(gap.epoch(), gap.firstFrame()))
-                        .toList());
+                        .toList(),
+                status.tails().stream().map(Path::toString).toList());
     }
 
     private static Record copies(final StreamStatus status) {

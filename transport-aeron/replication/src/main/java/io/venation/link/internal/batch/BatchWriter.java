@@ -91,7 +91,8 @@ public final class BatchWriter {
         try (MessageSearch search = new MessageSearch(directory, control, Kernels.select());
                 LinkMessageReader reader = LinkMessageReader.open(
                                 directory, MessageLimits.of(MessageLimits.DEFAULT_MAX_LENGTH))
-                        .readUnacknowledged()) {
+                        .readUnacknowledged()
+                        .readExpired()) {
             final long end = writer.recovered.sequence();
             final long first = Math.max(0, end - control.header().segmentFrames());
             for (long sequence = first; sequence < end; sequence++) {

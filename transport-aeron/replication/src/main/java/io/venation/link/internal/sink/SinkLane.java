@@ -19,7 +19,6 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Fields;
-import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.StreamContent;
@@ -118,7 +117,6 @@ final class SinkLane extends Lane {
     /** Time of the last Beat, 0 if it is answered. */
     private long beatTimeNs;
 
-    private boolean hasAskedForWatermark;
     /** Time of the last run during a backlog. */
     private long backlogRunNs;
     /** Time of the last request for a force during a backlog. */
@@ -275,10 +273,6 @@ final class SinkLane extends Lane {
                 journal().control(),
                 sequence,
                 journal().control().state().epoch().id());
-    }
-
-    private boolean mustAskForWatermark() {
-        return !hasAskedForWatermark && journal().control().get(Gauge.WANTS_WATERMARK) != 0;
     }
 
     private void announce(final long nowMs) {
@@ -480,10 +474,7 @@ final class SinkLane extends Lane {
     @Override
     public boolean hasNews() {
         return follows()
-                && (reportedNext != takenEnd()
-                        || stream.pipeline().hasFailed()
-                        || mustAskForWatermark()
-                        || consumers.hasNews());
+                && (reportedNext != takenEnd() || stream.pipeline().hasFailed() || consumers.hasNews());
     }
 
     @Override
@@ -501,7 +492,7 @@ final class SinkLane extends Lane {
         int work = repeats == null ? 0 : repeats.restore();
 
         requestForce();
-        if ((journal().control().durable() != reportedNext || beatTimeNs != 0 || mustAskForWatermark()) && canSend()) {
+        if ((journal().control().durable() != reportedNext || beatTimeNs != 0) && canSend()) {
             report();
             work++;
         }
@@ -580,12 +571,11 @@ final class SinkLane extends Lane {
     private void report() {
         final long next = journal().control().copyDurable(digest);
         if (next >= 0) { // otherwise a force is changing the position
-            hasAskedForWatermark |= mustAskForWatermark();
             begin(durable)
                     .next(next)
                     .putChainHead(digest, 0, digest.length)
                     .timeNs(beatTimeNs)
-                    .wantsWatermark(LinkProtocol.flag(hasAskedForWatermark));
+                    .wantsWatermark(LinkProtocol.flag(false));
             send();
             reportedNext = next;
             beatTimeNs = 0;

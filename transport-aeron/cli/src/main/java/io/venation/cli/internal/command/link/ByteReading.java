@@ -30,17 +30,16 @@ final class ByteReading implements StreamReading {
 
     @Override
     public void seek(final StreamPlace place, final Wait catchUp) throws IOException {
-        reader.seek(
-                switch (place) {
-                    case StreamPlace.Numbered(final long number) -> number;
-                    case StreamPlace.First _ -> reader.control().first();
-                    case StreamPlace.End _ -> {
-                        catchUp.run();
-                        yield end();
-                    }
-                    case StreamPlace.Timed _ ->
-                        throw new CommandFailure("a byte stream has no times. Give the sequence of a frame");
-                });
+        switch (place) {
+            case StreamPlace.Numbered(final long number) -> reader.seek(number);
+            case StreamPlace.First _ -> reader.seekToFirst();
+            case StreamPlace.End _ -> {
+                catchUp.run();
+                reader.seek(end());
+            }
+            case StreamPlace.Timed _ ->
+                throw new CommandFailure("a byte stream has no times. Give the sequence of a frame");
+        }
     }
 
     @Override

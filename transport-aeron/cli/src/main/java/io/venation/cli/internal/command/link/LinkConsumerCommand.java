@@ -105,7 +105,7 @@ public final class LinkConsumerCommand extends StorageCommand {
         final OutputQueue output = new OutputQueue(console());
         return control.content() == StreamContent.MESSAGES
                 ? new MessageReading(this, directory, output, LinkMessageReader.open(directory), false)
-                : new ByteReading(this, output, new LinkReader(directory, control.first(), kernels()));
+                : new ByteReading(this, output, LinkReader.open(directory, kernels()));
     }
 
     private void change(final LinkConsumer consumer, final long next) throws IOException {

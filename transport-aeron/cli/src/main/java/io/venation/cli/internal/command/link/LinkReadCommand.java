@@ -200,9 +200,7 @@ public final class LinkReadCommand extends StorageCommand {
                     directory + ": contains a byte stream, not messages. Read it without --lines and --framed");
         }
         return new ByteReading(
-                this,
-                output,
-                consumer == null ? new LinkReader(directory, control.first(), kernels()) : consumer.frames());
+                this, output, consumer == null ? LinkReader.open(directory, kernels()) : consumer.frames());
     }
 
     private LinkMessageReader openMessages(final LinkConsumer consumer) throws IOException {

@@ -103,7 +103,7 @@ public final class LinkStatusCommand extends StorageCommand {
                         control.durable(),
                         refused == 0 ? "" : ", " + Amount.count(refused, "datagram") + " refused"));
         if (control.content() == StreamContent.MESSAGES) {
-            try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
+            try (LinkMessageReader reader = LinkMessageReader.open(directory).readUnacknowledged()) {
                 final Compression compression = reader.compression();
                 console()
                         .line(String.format(
