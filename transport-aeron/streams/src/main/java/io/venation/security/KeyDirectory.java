@@ -18,12 +18,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -31,7 +32,9 @@ import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory with the key of this node and the list of nodes that it trusts. Only its owner can access it.
+ * The directory with the key of this node and the list of nodes that it trusts. No other user may read the key, or replace a file.
+ * The files can be symbolic links, which no change replaces. They are checked whenever their contents are new to this object, so a
+ * change of a mode alone ends no connection.
  *
  * <pre>
  *   key.p12   the key and its certificates (PKCS#12), mode 0600
@@ -44,19 +47,26 @@ import org.slf4j.LoggerFactory;
  * leaves the old file or the new one. Any thread.
  */
 public final class KeyDirectory {
-    private static final String KEY = "key.p12";
+    static final String KEY = "key.p12";
     /** Name of the file with the trusted nodes. */
     public static final String TRUSTED = "trusted";
 
     private static final String REFUSED = "refused";
     private static final String LOCK = PrivateFiles.LOCK;
 
-    private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rwx------");
 
     /** The file {@link #TRUSTED} as it was last read. Each listener and each client reads it once a second. */
     private record Listed(ByteBuffer text, TrustedNodes nodes) {}
 
+    /** A list as it was last read, and whether the denial of a later read was logged. */
+    private record Contents(List<Object> version, ByteBuffer bytes, AtomicBoolean isDenied) {
+        Contents(final List<Object> version, final ByteBuffer bytes) {
+            this(version, bytes, new AtomicBoolean());
+        }
+    }
+
     private final Path path;
+    private final Map<String, Contents> lastContents = new ConcurrentHashMap<>();
     private final AtomicReference<String> loggedFault = new AtomicReference<>("");
     private volatile Listed lastListed;
     /** Returns the nodes that are trusted without a line in the file. */
@@ -139,19 +149,46 @@ public final class KeyDirectory {
         }
     }
 
+    /** Returns a value that changes with the contents of a file, but not with its mode. */
+    private static List<Object> version(final Path file) throws IOException {
+        final BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+        return List.of(attributes.fileKey(), attributes.lastModifiedTime(), attributes.size());
+    }
+
+    /** Returns the contents of a list; none if it is missing. If only a mode denies the access, returns the last contents. */
+    private ByteBuffer contents(final String name) throws IOException {
+        final Path file = path.resolve(name);
+        final Contents last = lastContents.get(name);
+        List<Object> version = last == null ? null : last.version;
+        try {
+            version = exists(name) ? version(file) : List.of();
+            final ByteBuffer bytes = ByteBuffer.wrap(version.isEmpty() ? new byte[0] : Files.readAllBytes(file));
+            lastContents.put(name, new Contents(version, bytes));
+            return bytes;
+        } catch (final AccessDeniedException e) {
+            if (last == null || !last.version.equals(version)) {
+                throw e;
+            }
+            if (!last.isDenied.getAndSet(true)) {
+                LoggerFactory.getLogger(KeyDirectory.class)
+                        .warn("{}: Permission denied. Its last contents apply until its owner can read it again", file);
+            }
+            return last.bytes;
+        } catch (final FileSystemException e) {
+            throw e;
+        } catch (final IOException e) {
+            throw new FileSystemException(file.toString(), null, e.getMessage());
+        }
+    }
+
     private NodeKey read() throws IOException {
         final Path file = path.resolve(KEY);
-        if (!exists(KEY)) {
-            throw new NoSuchFileException(file.toString());
-        }
-        requirePrivate(path);
-        requirePrivate(file);
-        final BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-        final List<Object> version = List.of(attributes.fileKey(), attributes.lastModifiedTime(), attributes.size());
+        final List<Object> version = version(file);
         if (!version.equals(keyVersion)) {
             if (version.equals(lockedVersion)) {
                 throw new WrongPasswordException(null);
             }
+            KeyPrivacy.requireForReading(path);
             try {
                 key = NodeKey.read(Files.readAllBytes(file), password);
             } catch (final WrongPasswordException e) {
@@ -224,22 +261,16 @@ public final class KeyDirectory {
     /** Returns the nodes that were removed. */
     private Set<NodeId> refused() throws IOException {
         final Set<NodeId> ids = new LinkedHashSet<>();
-        if (exists(REFUSED)) {
-            for (final String line : new String(Files.readAllBytes(path.resolve(REFUSED)), UTF_8)
-                    .lines()
-                    .toList()) {
-                try {
-                    if (!line.isBlank()) {
-                        ids.add(NodeId.parse(line.strip()));
-                    }
-                } catch (
-                        final IllegalArgumentException
-                                e) { // nobody is trusted then, because the line can mean any node
-                    throw new IOException(
-                            path.resolve(REFUSED) + ": " + e.getMessage()
-                                    + ". Correct the line, or restore the file from a copy",
-                            e);
+        for (final String line : new String(contents(REFUSED).array(), UTF_8).lines().toList()) {
+            try {
+                if (!line.isBlank()) {
+                    ids.add(NodeId.parse(line.strip()));
                 }
+            } catch (final IllegalArgumentException e) { // nobody is trusted then, because the line can mean any node
+                throw new IOException(
+                        path.resolve(REFUSED) + ": " + e.getMessage()
+                                + ". Correct the line, or restore the file from a copy",
+                        e);
             }
         }
         return ids;
@@ -285,23 +316,17 @@ public final class KeyDirectory {
 
     /** Returns the nodes in the file. */
     private TrustedNodes listed() throws IOException {
-        if (!exists(TRUSTED)) {
-            return TrustedNodes.parse("");
-        }
-        requirePrivate(path);
-        try {
-            final ByteBuffer text = ByteBuffer.wrap(Files.readAllBytes(path.resolve(TRUSTED)));
-            Listed last = lastListed;
-            if (last == null || !last.text.equals(text)) {
-                last = new Listed(
-                        text,
-                        TrustedNodes.parse(text.array(), path.resolve(TRUSTED).toString()));
-                lastListed = last;
+        final ByteBuffer text = contents(TRUSTED);
+        Listed last = lastListed;
+        if (last == null || !last.text.equals(text)) {
+            if (text.hasRemaining()) {
+                KeyPrivacy.requireForReading(path);
             }
-            return last.nodes;
-        } catch (final NoSuchFileException e) {
-            return TrustedNodes.parse("");
+            last = new Listed(
+                    text, TrustedNodes.parse(text.array(), path.resolve(TRUSTED).toString()));
+            lastListed = last;
         }
+        return last.nodes;
     }
 
     /**
@@ -354,8 +379,12 @@ public final class KeyDirectory {
             loggedFault.set("");
             return nodes;
         } catch (final IOException e) {
-            // the message of a denied access is only the path
-            final String fault = e.getMessage() + (e instanceof AccessDeniedException ? ": Permission denied" : "");
+            final String fault = e.getMessage()
+                    + switch (e) { // the message of these is only the path
+                        case AccessDeniedException _ -> ": Permission denied";
+                        case NoSuchFileException _ -> ": No such file or directory";
+                        default -> "";
+                    };
             if (!loggedFault.getAndSet(fault).equals(fault)) {
                 LoggerFactory.getLogger(KeyDirectory.class).warn("no node is trusted: {}", fault);
             }
@@ -404,7 +433,7 @@ public final class KeyDirectory {
         if (!Files.exists(path.resolve(KEY))) {
             PrivateFiles.createDirectories(path);
         }
-        requirePrivate(path);
+        KeyPrivacy.requireForWriting(path);
         synchronized (KeyDirectory.class) { // the system's lock excludes other processes, but not other threads
             try (FileChannel channel = FileChannel.open(
                             path.resolve(LOCK),
@@ -424,6 +453,10 @@ public final class KeyDirectory {
 
     private void write(final String name, final byte[] contents) throws IOException {
         final Path file = path.resolve(name);
+        if (Files.isSymbolicLink(file)) {
+            throw new IOException(
+                    file + ": is a symbolic link, which a change would replace. Copy the file into the directory");
+        }
         final Path temporary = path.resolve(name + ".new");
         Files.deleteIfExists(temporary); // a killed process may have left it
         try (FileChannel channel = FileChannel.open(
@@ -439,24 +472,13 @@ public final class KeyDirectory {
         FileChannels.forceDirectory(path);
     }
 
-    /** Returns whether the directory has a file. A change would replace a symbolic link, so there must be none. */
+    /** Returns whether the directory has a file. A symbolic link counts, even if its file is missing at the moment. */
     private boolean exists(final String name) throws IOException {
-        final Path file = path.resolve(name);
         try {
-            if (Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-                    .isSymbolicLink()) {
-                throw new IOException(file + ": is a symbolic link. Copy the file into the directory instead");
-            }
+            Files.readAttributes(path.resolve(name), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             return true;
         } catch (final NoSuchFileException e) {
             return false;
-        }
-    }
-
-    private static void requirePrivate(final Path file) throws IOException {
-        if (!OWNER.containsAll(Files.getPosixFilePermissions(file))) {
-            throw new IOException(file + ": other users can access it. If none of them has copied the key: chmod "
-                    + (Files.isDirectory(file) ? "700 " : "600 ") + file);
         }
     }
 

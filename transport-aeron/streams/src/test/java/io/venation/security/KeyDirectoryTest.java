@@ -108,11 +108,68 @@ class KeyDirectoryTest {
     void shouldRefuseAKeyThatOtherUsersCanRead(final String name) throws IOException {
         keys.key();
         final Path file = path.resolve(name).normalize();
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-----"));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx---rw-"));
         final String message =
                 assertThrows(IOException.class, () -> reopened().key()).getMessage();
         assertTrue(message.startsWith(file + ": other users can access it."), message);
         assertTrue(message.endsWith((name.equals(".") ? "chmod 700 " : "chmod 600 ") + file), message);
+    }
+
+    @Test
+    void shouldRemoveTheRightsOfAGroupAtTheStart() throws IOException {
+        final NodeId id = keys.key().id();
+        keys.trust("peer", id, "");
+        Files.setAttribute(path, "unix:mode", 02770);
+        Files.setAttribute(path.resolve("key.p12"), "unix:mode", 0660);
+        Files.setAttribute(path.resolve("trusted"), "unix:mode", 0660);
+        assertEquals(id, reopened().key().id());
+        assertEquals("rwx------", mode(path));
+        assertEquals("rw-------", mode(path.resolve("key.p12")));
+        assertEquals("rw-------", mode(path.resolve("trusted")));
+    }
+
+    @Test
+    void shouldKeepItsPeersIfOnlyAModeChanges() throws IOException {
+        keys.trust("peer", keys.key().id(), "");
+        final List<TrustedNode> nodes = keys.trusted().nodes();
+        final Path list = path.resolve("trusted");
+        for (final int mode : List.of(0, 0777)) {
+            Files.setAttribute(list, "unix:mode", mode);
+            Files.setAttribute(path, "unix:mode", mode);
+            assertEquals(nodes, keys.trustedOrNone().nodes());
+            Files.setAttribute(path, "unix:mode", 0777);
+        }
+        Files.writeString(list, "stranger " + NodeKey.generate().id() + " operate");
+        assertEquals(List.of(), keys.trustedOrNone().nodes());
+    }
+
+    @Test
+    void shouldReadASecretOfKubernetes() throws IOException {
+        final NodeId id = keys.key().id();
+        keys.trust("peer", id, "");
+        final Path secret = Files.setAttribute(Files.createDirectory(folder.resolve("secret")), "unix:mode", 01777);
+        Files.createSymbolicLink(secret.resolve("..data"), path);
+        for (final String name : List.of("key.p12", "trusted")) {
+            Files.createSymbolicLink(secret.resolve(name), Path.of("..data", name));
+        }
+        final KeyDirectory mounted = new KeyDirectory(secret);
+        assertEquals(id, mounted.key().id());
+        assertEquals(id, mounted.trusted().find("peer").id());
+        assertThrows(IOException.class, () -> mounted.remove("peer"));
+        keys.remove("peer");
+        assertEquals(List.of(), mounted.trusted().nodes());
+        assertEquals(01777, (int) Files.getAttribute(secret, "unix:mode") & 07777);
+    }
+
+    @Test
+    void shouldRefuseAListThatAnotherUserHasAdded() throws IOException {
+        final NodeId id = keys.key().id();
+        assumeTrue((int) Files.getAttribute(path, "unix:uid") == 0, "skipped: only root can give files away");
+        Files.setAttribute(path, "unix:mode", 01777);
+        final Path list = Files.writeString(path.resolve("trusted"), "stranger " + id + " operate");
+        Files.setAttribute(list, "unix:uid", 1_234);
+        final String message = assertThrows(IOException.class, keys::trusted).getMessage();
+        assertTrue(message.startsWith(list + ": belongs to the user 1234"), message);
     }
 
     @Test

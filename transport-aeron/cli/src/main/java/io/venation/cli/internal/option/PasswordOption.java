@@ -3,6 +3,7 @@ package io.venation.cli.internal.option;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Terminal;
+import io.venation.file.internal.Failures;
 import io.venation.security.KeyDirectory;
 import io.venation.security.WrongPasswordException;
 import java.io.BufferedReader;
@@ -61,7 +62,7 @@ public final class PasswordOption {
         }
     }
 
-    private char[] password() throws IOException {
+    private char[] password() {
         if (passwordFile == null) {
             final String variable = System.getenv(PASSWORD_VARIABLE);
             return variable == null ? NO_PASSWORD : variable.toCharArray();
@@ -75,6 +76,8 @@ public final class PasswordOption {
         } catch (final CharacterCodingException e) {
             throw new CommandFailure(
                     passwordFile + ": is not text in UTF-8. Save the file as UTF-8, without a byte order mark", e);
+        } catch (final IOException e) {
+            throw new CommandFailure(passwordFile + ": " + Failures.reason(e), e);
         }
     }
 }

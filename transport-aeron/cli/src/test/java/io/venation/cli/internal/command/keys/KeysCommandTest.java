@@ -112,7 +112,7 @@ class KeysCommandTest {
 
         Files.writeString(folder.resolve("b/trusted"), "site-a 123 store-read\n");
         assertFailure("venation: " + folder.resolve("b/trusted") + ": line 1: 123: is not a complete node id", "list");
-        Files.setPosixFilePermissions(folder.resolve("b"), PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.setPosixFilePermissions(folder.resolve("b"), PosixFilePermissions.fromString("rwxrwxrwx"));
         assertFailure("chmod 700 " + folder.resolve("b"), "list");
     }
 
