@@ -41,8 +41,9 @@
     <field name="overwrites" id="2" type="BooleanType" description="replace data that another source has sent under this name"/>
     <field name="source" id="3" type="Digest" description="SHA-256 of host name (on Linux with its line end), a zero byte and absolute path; only the same source may replace the name without overwrites"/>
     <field name="mode" id="5" type="uint16" description="of the source if it is a directory, as in DirectoryBegin; otherwise 0"/>
-    <field name="features" id="6" type="uint16" description="1 incremental, 2 delete, 4 owners, 8 hard links, 16 dry run, 64 continue, 128 guard, 256 guard the name, 512 delete before"/>
+    <field name="features" id="6" type="uint16" description="1 incremental, 2 delete, 4 owners, 8 hard links, 16 dry run, 32 groups, 64 continue, 128 guard, 256 guard the name, 512 delete before, 1024 keep modes"/>
     <field name="deleteLimit" id="8" type="uint64" description="the receiver deletes at most so many entries; below 2^63"/>
+    <field name="gid" id="9" type="uint32" description="of the source if it is a directory, as in DirectoryBegin; otherwise 0"/>
     <data name="name" id="4" type="varBytes" description="name of the data in an inbox"/>
     <data name="place" id="7" type="varBytes" description="empty, or for a directory: file system u64, flags u8, ancestors n × u64; at most 4096 bytes"/>
   </sbe:message>
@@ -61,6 +62,7 @@
   <!-- Files -->
   <sbe:message name="DirectoryBegin" id="4" description="creates a directory, before its contents">
     <field name="mode" id="2" type="uint16" description="an existing directory loses the rights that this mode denies to other users"/>
+    <field name="gid" id="3" type="uint32" description="the group to which the mode applies; 0 unless owners or groups were requested"/>
     <data name="path" id="1" type="varBytes"/>
   </sbe:message>
   <sbe:message name="FileBegin" id="5" description="starts a file: the next ceil(length / 12288) frames contain it">

@@ -148,6 +148,27 @@ public final class DirectoryReader {
         }
     }
 
+    /**
+     * Returns how many entries of its source are missing below the subdirectories of this directory. Only its parent or a snapshot
+     * also counts those that are missing in the directory itself.
+     *
+     * @return 0 if all subdirectories are complete.
+     * @throws ObjectDamageException if a node is missing or invalid.
+     */
+    public long missingCount() {
+        long sum = 0;
+        for (long position = 0; position < size(); position += ObjectLayout.count(cursor.node(0))) {
+            cursor.seek(0, position);
+            long entry = cursor.node(0) + BODY_OFFSET;
+            for (int i = 0; i < ObjectLayout.count(cursor.node(0)); i++) {
+                sum += Math.min(EntryAttributes.missingCount(entry), Long.MAX_VALUE - sum);
+                entry += ObjectLayout.entryLength(entry);
+            }
+        }
+        Reference.reachabilityFence(this);
+        return sum;
+    }
+
     private long search(final ByteName name) {
         long low = 0;
         long high = size();

@@ -37,7 +37,7 @@ final class AccessControlListTest {
 
         assertWarnings(5, "replicate", source.toString(), work + "/sent");
         assertWarnings(5, "snapshot", "create", "one", source.toString(), store);
-        assertWarnings(0, "snapshot", "restore", "one", work + "/restored", store);
+        assertWarnings(0, "snapshot", "restore", "one", work + "/restored", store, "--keep-modes");
 
         final Map<String, Integer> modes = Map.of(
                 "", 0755, "private", 0600, "without-user", 0600, "without-group", 0640, "masked", 0644, "public", 0644);

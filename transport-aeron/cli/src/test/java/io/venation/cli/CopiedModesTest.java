@@ -57,7 +57,7 @@ class CopiedModesTest {
     }
 
     private Path get(final String object, final Path target) {
-        assertEquals("", inStore("store", "get", object, target).err());
+        assertEquals("", inStore("store", "get", object, target, "--keep-modes").err());
         return target;
     }
 
@@ -80,6 +80,42 @@ class CopiedModesTest {
         assertCopy(inStore("snapshot", "create", "one", source), get("one"), "750");
         for (final CommandRun run : List.of(inStore("replicate", source), inStore("store", "put", source))) {
             assertCopy(run, get(root(run)), "700");
+        }
+    }
+
+    @Test
+    void shouldNarrowTheModesOfARestore() throws IOException {
+        Files.setAttribute(Files.createFile(source.resolve("not-for-group")), "unix:mode", 0604);
+        Files.setAttribute(Files.createFile(source.resolve("public")), "unix:mode", 0644);
+        inStore("snapshot", "create", "all", source);
+        final Path copy = work.resolve("copy");
+        final CommandRun run = inStore("snapshot", "restore", "all", copy);
+        assertTrue(run.err().contains("mode of 4 entries narrowed"), run::toString);
+        assertEquals("700", mode(copy));
+        assertEquals("700", mode(copy.resolve("tool")));
+        assertEquals("600", mode(copy.resolve("not-for-group")));
+        assertEquals("644", mode(copy.resolve("public")));
+        assertEquals("2755", mode(copy.resolve("team")));
+        assertEquals("1777", mode(copy.resolve("spool")));
+    }
+
+    @Test
+    void shouldKeepTheGroupOnOneMachine() throws IOException {
+        assumeTrue("root".equals(System.getProperty("user.name")));
+        final Path copy = work.resolve("copy");
+        final List<String> names = List.of("", "team", "tool");
+        for (final int gid : List.of(1_234, 2_345)) {
+            for (final String name : names) {
+                Files.setAttribute(source.resolve(name), "unix:gid", gid);
+            }
+            run("replicate", source, copy, "--incremental");
+            for (final String name : names) {
+                assertEquals(gid, Files.getAttribute(copy.resolve(name), "unix:gid"), name);
+                assertEquals(mode(source.resolve(name)), mode(copy.resolve(name)), name);
+            }
+            assertEquals(
+                    "dry run: nothing was changed\n",
+                    run("replicate", source, copy, "--dry-run").out());
         }
     }
 
@@ -119,7 +155,7 @@ class CopiedModesTest {
         assumeTrue("root".equals(System.getProperty("user.name")));
         inStore("snapshot", "create", "all", source);
         final Path target = Files.setAttribute(directory(work.resolve("volume"), 0777), "unix:uid", 1234);
-        final String[] get = {"store", "get", "all", target.toString(), "--store=" + work.resolve("store")};
+        final String[] get = {"store", "get", "all", target.toString(), "--keep-modes", "--store=" + work.resolve("store")};
         final CommandRun run = Forked.run(List.of("setpriv", "--bounding-set", "-fowner"), Map.of(), get);
 
         assertEquals(0, run.exitCode(), run::toString);

@@ -39,7 +39,7 @@ final class StoredFilesTest {
         folder.output("store sweep --store ./store");
 
         folder.output("store verify --store ./store");
-        folder.output("snapshot restore monday ./restored --store ./store");
+        folder.output("snapshot restore monday ./restored --keep-modes --store ./store");
         folder.assertCopy("restored");
         assertEquals("hello", folder.output("store cat hello --store ./store"));
     }
@@ -49,7 +49,7 @@ final class StoredFilesTest {
     void shouldReadTheStoreWithSha3(final String archive) throws Exception {
         final CommandFolder folder = CommandFolder.unpack(archive, path);
 
-        folder.output("store get " + recorded("put.json").get("root") + " ./restored --store ./sha3");
+        folder.output("store get " + recorded("put.json").get("root") + " ./restored --keep-modes --store ./sha3");
 
         folder.assertCopy("restored");
     }
@@ -70,7 +70,7 @@ final class StoredFilesTest {
                 List.of(1, 0, 0),
                 Stream.of("pins", "restarts", "incomplete").map(result::get).toList());
         assertEquals("hello", folder.output("store cat tuesday --store ./replica"));
-        folder.output("snapshot restore monday ./restored --store ./replica");
+        folder.output("snapshot restore monday ./restored --keep-modes --store ./replica");
         folder.assertCopy("restored");
     }
 
@@ -110,7 +110,8 @@ final class StoredFilesTest {
 
         folder.output("store verify --store ./modes");
         for (final String name : List.of("complete", "incomplete")) {
-            folder.output("snapshot restore " + name + " ./" + name + " --store ./modes");
+            final CommandRun run = folder.run("snapshot restore " + name + " ./" + name + " --keep-modes --store ./modes");
+            assertEquals(name.equals("complete") ? 0 : 3, run.exitCode(), run::toString);
             assertEquals("hello", Files.readString(path.resolve(name + "/partial/hello.txt")));
             assertEquals("751", mode(name));
             assertEquals("1777", mode(name + "/sticky"));

@@ -85,7 +85,7 @@ final class ChangedFiles implements AutoCloseable {
         if (batch.remaining() < TransferProtocol.CHECK_HEADER_LENGTH + relative.length) {
             flush();
         }
-        batch.putLong(FileStamp.of(state))
+        batch.putLong(options.stamp(state))
                 .putInt((int) options.uid(state))
                 .putInt((int) options.gid(state))
                 .putChar((char) relative.length)

@@ -130,7 +130,10 @@ final class InboundFiles implements InboundContent {
                 final DirectoryBeginDecoder message =
                         new DirectoryBeginDecoder().wrap(buffer, offset, blockLength, version);
                 requireNoFile();
-                target.makeDirectory(request.entry(message.pathLength(), message::getPath), message.mode());
+                target.makeDirectory(
+                        request.entry(message.pathLength(), message::getPath),
+                        message.mode(),
+                        request.owner(0, message.gid(), message.mode()));
             }
             case FileBeginDecoder.TEMPLATE_ID ->
                 onFileBegin(new FileBeginDecoder().wrap(buffer, offset, blockLength, version));
@@ -153,7 +156,7 @@ final class InboundFiles implements InboundContent {
                         request.entry(message.pathLength(), message::getPath),
                         message.mode(),
                         EntryFields.modified(message.modifiedSeconds(), message.modifiedNanos()),
-                        request.owner(message.uid(), message.gid()));
+                        request.owner(message.uid(), message.gid(), message.mode()));
             }
             case FileCheckDecoder.TEMPLATE_ID ->
                 onFileCheck(new FileCheckDecoder().wrap(buffer, offset, blockLength, version));
@@ -209,7 +212,7 @@ final class InboundFiles implements InboundContent {
         final int mode = message.mode();
         final FileTime modified = EntryFields.modified(message.modifiedSeconds(), message.modifiedNanos());
         final FileTime since = FileTime.fromMillis(System.currentTimeMillis() - message.elapsedMillis());
-        final Owner owner = request.owner(message.uid(), message.gid());
+        final Owner owner = request.owner(message.uid(), message.gid(), mode);
         final byte[] path = request.entry(message.pathLength(), message::getPath);
         final boolean isInPlace = target.keepIfUnchanged(path, EntryFields.stamp(message.stamp()), owner)
                 || target.isInPlace(path, length, mode, modified, since, owner);
@@ -301,7 +304,7 @@ final class InboundFiles implements InboundContent {
         }
         fileCount++;
         byteCount += file.length();
-        file.owner(request.owner(message.uid(), message.gid()));
+        file.owner(request.owner(message.uid(), message.gid(), message.mode()));
         file.stamp(request.indexStamp(message.stamp()));
         committer.commit(
                 file, message.mode(), EntryFields.modified(message.modifiedSeconds(), message.modifiedNanos()));

@@ -92,7 +92,7 @@ final class InboundPreview implements InboundContent {
         final byte[] path = EntryFields.path(message.pathLength(), message::getPath);
         final FileTime modified =
                 path.length == 0 ? null : EntryFields.modified(message.modifiedSeconds(), message.modifiedNanos());
-        if (target.hasOtherDirectory(path, message.mode(), modified, request.owner(message.uid(), message.gid()))) {
+        if (target.hasOtherDirectory(path, message.mode(), modified, request.owner(message.uid(), message.gid(), message.mode()))) {
             request.report(EntryOutcome.WOULD_COPY, path, "");
         }
     }
@@ -109,7 +109,7 @@ final class InboundPreview implements InboundContent {
                         ? target.keepIfUnchanged(
                                 path, EntryFields.stamp(message.stamp()), request.owner(message.uid(), message.gid()))
                         : looksEqual
-                                && !target.hasOtherAttributes(path, null, request.owner(message.uid(), message.gid())),
+                                && !target.hasOtherAttributes(path, null, request.owner(message.uid(), message.gid(), message.mode())),
                 path);
     }
 

@@ -2,6 +2,7 @@ package io.venation.transfer;
 
 import io.venation.file.Excludes;
 import io.venation.file.FileTreeException;
+import io.venation.file.internal.CopiedModes;
 import io.venation.file.internal.Owner;
 import io.venation.file.internal.RawPath;
 import io.venation.file.internal.target.FileCommitter;
@@ -168,6 +169,13 @@ final class InboundRequest implements AutoCloseable {
     /** Returns null unless owners were requested. */
     Owner owner(final long uid, final long gid) {
         return has(TransferFeature.OWNERS) ? new Owner((int) uid, (int) gid) : null;
+    }
+
+    /** Does the same for an entry with a mode. If groups were requested, and the mode depends on the group, returns that. */
+    Owner owner(final long uid, final long gid, final int mode) {
+        return has(TransferFeature.GROUPS) && !has(TransferFeature.OWNERS) && CopiedModes.dependsOnGroup(mode)
+                ? Owner.ofGroup((int) gid)
+                : owner(uid, gid);
     }
 
     void onExclude(final ExcludeDecoder message) {

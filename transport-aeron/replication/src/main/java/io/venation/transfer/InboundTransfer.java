@@ -140,7 +140,6 @@ final class InboundTransfer implements SessionHandler {
 
     private void onRequest(final TransferRequestDecoder request) throws IOException {
         name = ControlText.bytes(request.nameLength(), RawPath.LENGTH_LIMIT, request::getName);
-        final int mode = request.mode();
         requested = new InboundRequest(session, request, name, heap.share());
         if (policy.isPreviewOnly() && !requested.has(TransferFeature.DRY_RUN)) {
             throw new SessionException("this receiver accepts only dry runs: send with --dry-run");
@@ -149,7 +148,7 @@ final class InboundTransfer implements SessionHandler {
             case final ReceiveOptions.Folder folder -> {
                 final boolean isFile = isFile(request);
                 policy.require(session, requested.features(), folder.root());
-                yield files(folder.root(), isFile ? folder.fileName() : new byte[0], isFile, mode, null);
+                yield files(folder.root(), isFile ? folder.fileName() : new byte[0], isFile, request, null);
             }
             case final ReceiveOptions.Inbox inbox -> {
                 final boolean isFile = isFile(request);
@@ -162,7 +161,7 @@ final class InboundTransfer implements SessionHandler {
                         inbox.root(),
                         name,
                         isFile,
-                        mode,
+                        request,
                         new SourceMark(source, request.overwrites() == BooleanType.T));
             }
             case final ReceiveOptions.Store store -> {
@@ -189,7 +188,11 @@ final class InboundTransfer implements SessionHandler {
     }
 
     private InboundContent files(
-            final Path root, final byte[] top, final boolean isFile, final int mode, final SourceMark origin)
+            final Path root,
+            final byte[] top,
+            final boolean isFile,
+            final TransferRequestDecoder request,
+            final SourceMark origin)
             throws IOException {
         final TargetOptions targetOptions = requested.targetOptions(isFile);
         if (requested.has(TransferFeature.DRY_RUN)) {
@@ -198,7 +201,7 @@ final class InboundTransfer implements SessionHandler {
         final TargetFileTree target = new TargetFileTree(root, top, isFile, origin, targetOptions);
         try {
             if (!isFile) {
-                target.begin(mode);
+                target.begin(request.mode(), requested.owner(0, request.gid(), request.mode()));
             }
         } catch (final IOException | RuntimeException e) {
             CloseHelper.quietClose(target);

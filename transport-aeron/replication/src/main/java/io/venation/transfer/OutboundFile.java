@@ -208,13 +208,14 @@ final class OutboundFile implements AutoCloseable {
     private void confirm(final EntryState state) {
         fileHash.end(hash);
         final Instant modified = state.modified();
+        final int mode = modes.ofFile(walk, file);
         session.out()
                 .begin(fileEnd)
                 .length(state.size())
-                .mode(modes.ofFile(walk, file))
+                .mode(modes.countNarrowed(mode, options.mode(mode, state.gid())))
                 .modifiedSeconds(modified.getEpochSecond())
                 .modifiedNanos(modified.getNano())
-                .stamp(file.isSettled() ? FileStamp.of(state) : TransferProtocol.NO_STAMP)
+                .stamp(file.isSettled() ? options.stamp(state) : TransferProtocol.NO_STAMP)
                 .uid(options.uid(state))
                 .gid(options.gid(state))
                 .putHash(hash, 0, hash.length);

@@ -181,11 +181,11 @@ final class OutboundFiles implements OutboundContent {
             session.out()
                     .begin(fileCheck)
                     .length(state.size())
-                    .mode(expectedMode(checkWalk))
+                    .mode(options.mode(expectedMode(checkWalk), state.gid()))
                     .modifiedSeconds(state.modified().getEpochSecond())
                     .modifiedNanos(state.modified().getNano())
                     .elapsedMillis(sent.elapsedMillis())
-                    .stamp(FileStamp.of(state))
+                    .stamp(options.stamp(state))
                     .uid(options.uid(state))
                     .gid(options.gid(state))
                     .putPath(relative, 0, relative.length);
@@ -220,7 +220,8 @@ final class OutboundFiles implements OutboundContent {
                 if (relative.length > 0) {
                     session.out()
                             .begin(directoryBegin)
-                            .mode(walk.directoryMode())
+                            .mode(options.mode(walk.directoryMode(), state.gid()))
+                            .gid(options.gid(state))
                             .putPath(relative, 0, relative.length);
                     session.out().end();
                 }
@@ -241,9 +242,10 @@ final class OutboundFiles implements OutboundContent {
                 session.out().end();
             }
             case DIRECTORY_END -> {
+                final int mode = modes.ofDirectory(walk);
                 session.out()
                         .begin(directoryEnd)
-                        .mode(modes.ofDirectory(walk))
+                        .mode(modes.countNarrowed(mode, options.mode(mode, state.gid())))
                         .modifiedSeconds(state.modified().getEpochSecond())
                         .modifiedNanos(state.modified().getNano())
                         .uid(options.uid(state))
@@ -281,10 +283,10 @@ final class OutboundFiles implements OutboundContent {
             session.out()
                     .begin(new FilePreviewEncoder())
                     .length(state.size())
-                    .mode(expectedMode(walk))
+                    .mode(options.mode(expectedMode(walk), state.gid()))
                     .modifiedSeconds(state.modified().getEpochSecond())
                     .modifiedNanos(state.modified().getNano())
-                    .stamp(FileStamp.of(state))
+                    .stamp(options.stamp(state))
                     .uid(options.uid(state))
                     .gid(options.gid(state))
                     .putPath(path, 0, path.length);
@@ -311,6 +313,7 @@ final class OutboundFiles implements OutboundContent {
     }
 
     private void end() {
+        modes.reportNarrowed();
         final long unreadCount = options.omitted().failedCount() - refusedCount;
         final long busyCount = kept.end(unreadCount);
         final byte[] head = frames.chainHead();

@@ -105,8 +105,11 @@ final class OutboundTransfer implements SessionHandler {
                 final byte[] digest = SourcePaths.digest(files.path());
                 final boolean isFile = Files.isRegularFile(files.path());
                 final byte[] place = SourcePaths.describe(files.path(), files.name(), options.source());
+                request.mode(0).gid(0);
+                if (!isFile) {
+                    putRights(request, files.path());
+                }
                 request.sourceKind(isFile ? SourceKind.FILE : SourceKind.DIRECTORY)
-                        .mode(isFile ? 0 : mode(files.path()))
                         .overwrites(files.overwrites() ? BooleanType.T : BooleanType.F)
                         .putSource(digest, 0, digest.length)
                         .putName(files.name(), 0, files.name().length)
@@ -115,6 +118,7 @@ final class OutboundTransfer implements SessionHandler {
             case TransferSource.StoredObject _ ->
                 request.sourceKind(SourceKind.OBJECT)
                         .mode(0)
+                        .gid(0)
                         .overwrites(BooleanType.F)
                         .putSource(new byte[FrameKernels.DIGEST_LENGTH], 0, FrameKernels.DIGEST_LENGTH)
                         .putName(new byte[0], 0, 0)
@@ -123,9 +127,11 @@ final class OutboundTransfer implements SessionHandler {
         session.out().end();
     }
 
-    private static int mode(final Path directory) {
+    private void putRights(final TransferRequestEncoder request, final Path directory) {
         try {
-            return FileState.of(directory).modeWithoutAcl(directory);
+            final int gid = (int) Files.getAttribute(directory, "unix:gid");
+            request.mode(options.mode(FileState.of(directory).modeWithoutAcl(directory), gid))
+                    .gid(options.gid(gid));
         } catch (final IOException e) {
             throw new SessionException(InboundTransfer.named(e), e);
         }

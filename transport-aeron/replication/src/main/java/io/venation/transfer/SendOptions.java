@@ -2,7 +2,10 @@ package io.venation.transfer;
 
 import io.venation.file.OmittedEntries;
 import io.venation.file.SourceOptions;
+import io.venation.file.internal.CopiedModes;
 import io.venation.file.internal.EntryState;
+import io.venation.file.internal.Fingerprint;
+import io.venation.file.internal.OwnGroups;
 import io.venation.transfer.internal.TransferFeature;
 import java.util.Set;
 
@@ -50,6 +53,27 @@ public record SendOptions(
     }
 
     long gid(final EntryState state) {
-        return has(TransferFeature.OWNERS) ? Integer.toUnsignedLong(state.gid()) : 0;
+        return gid(state.gid());
+    }
+
+    long gid(final int gid) {
+        return has(TransferFeature.OWNERS) || has(TransferFeature.GROUPS) ? Integer.toUnsignedLong(gid) : 0;
+    }
+
+    /** Returns the mode to send for an entry. It is narrowed, unless the copy gets the entry's group. */
+    int mode(final int mode, final int gid) {
+        final boolean isKept = !CopiedModes.dependsOnGroup(mode)
+                || has(TransferFeature.OWNERS)
+                || has(TransferFeature.KEEP_MODES)
+                || (has(TransferFeature.GROUPS) && OwnGroups.contains(gid));
+        return isKept ? mode : CopiedModes.forAnyGroup(mode);
+    }
+
+    /** Returns the stamp for the receiver's index. It also changes if other options give the copy another mode or group. */
+    long stamp(final EntryState state) {
+        final long stamp = FileStamp.of(state);
+        return !CopiedModes.dependsOnGroup(state.mode()) || has(TransferFeature.KEEP_MODES)
+                ? stamp
+                : Fingerprint.add(Fingerprint.add(stamp, mode(state.mode(), state.gid())), gid(state));
     }
 }

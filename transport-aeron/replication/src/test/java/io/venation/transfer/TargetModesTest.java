@@ -55,11 +55,12 @@ class TargetModesTest {
         try (TestLink link = new TestLink(TestLink.Channel.IPC, target);
                 SendAgent sender = link.sender(source)) {
             Turns.until(() -> sender.sentBytes() > 1_000_000, sender, link.receiver); // more than the window
-            assertEquals(isExisting ? "750" : "700", mode(target));
-            assertEquals(isExisting ? "1770" : "700", mode(target.resolve("inner")));
+            assertEquals("700", mode(target));
+            assertEquals(isExisting ? "1700" : "700", mode(target.resolve("inner")));
             assertNull(link.finish(sender).failure());
         }
-        TreeComparison.assertSame(source, target, "at the end");
+        assertEquals("700", mode(target)); // the receiver does not know the group of the source
+        assertEquals("1700", mode(target.resolve("inner")));
     }
 
     @Test

@@ -26,6 +26,7 @@ public final class CopiedModes {
     private static final String NO_PRIVILEGE = "a copy never grants the rights of its owner or group";
 
     private final Consumer<String> onWarning;
+    private long narrowedCount;
 
     /**
      * Creates the rules for one target.
@@ -74,6 +75,36 @@ public final class CopiedModes {
     /** Returns the mode for the copy of a directory. */
     public int ofDirectory(final Path path, final int mode) {
         return report(path, mode, mode & DIRECTORY_BITS, NO_PRIVILEGE);
+    }
+
+    /** Returns whether group and others have different rights, so that a change of the group can give a user more. */
+    public static boolean dependsOnGroup(final int mode) {
+        return forAnyGroup(mode) != mode;
+    }
+
+    /**
+     * Returns the mode for a copy whose group can differ from that of its source. A user can then move from the group to the others, or
+     * back, so both keep only the rights that both have: 640 and 604 become 600.
+     */
+    public static int forAnyGroup(final int mode) {
+        final int common = mode & (mode >> 3) & OTHERS;
+        return (mode & ~NOT_OWNER) | (common << 3) | common;
+    }
+
+    /** Counts an entry for {@link #reportNarrowed} if it loses rights with its group, and returns the mode that it keeps. */
+    public int countNarrowed(final int mode, final int kept) {
+        narrowedCount += kept == mode ? 0 : 1;
+        return kept;
+    }
+
+    /** Passes one warning for all entries that were counted since the last call. */
+    public void reportNarrowed() {
+        if (narrowedCount > 0) {
+            onWarning.accept("mode of " + narrowedCount + (narrowedCount == 1 ? " entry" : " entries")
+                    + " narrowed (as from 640 to 600), because the copy can have another group than its source."
+                    + " If that group may have the same rights, add --keep-modes");
+        }
+        narrowedCount = 0;
     }
 
     /** Returns the mask for the entries of a target that keeps its mode. It excludes the users who cannot enter the source. */

@@ -16,7 +16,11 @@ public enum TransferFeature {
     /** Names of the same file in the source become names of the same file in the copy. */
     HARD_LINKS(8, "--hard-links", Permission.Kind.HARD_LINKS),
     /** The transfer lists its changes instead of making them. */
-    DRY_RUN(16, "--dry-run", null);
+    DRY_RUN(16, "--dry-run", null),
+    /** If a mode depends on the group, the copy gets the numeric group of its source. Both ends must be on one machine. */
+    GROUPS(32, "--owners", Permission.Kind.OWNERS),
+    /** The copies keep the rights of their group, even if that is another one than at the source. */
+    KEEP_MODES(1024, "--keep-modes", null);
 
     private final int bit;
     private final String option;

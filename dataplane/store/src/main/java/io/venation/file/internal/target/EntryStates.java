@@ -1,5 +1,6 @@
 package io.venation.file.internal.target;
 
+import io.venation.file.internal.CopiedModes;
 import io.venation.file.internal.EntryState;
 import io.venation.file.internal.Owner;
 import java.nio.file.attribute.FileTime;
@@ -22,7 +23,12 @@ public final class EntryStates {
 
     /** Null stands for any owner. */
     public static boolean hasOwner(final EntryState state, final Owner wanted) {
-        return wanted == null || (wanted.uid() == state.uid() && wanted.gid() == state.gid());
+        return wanted == null || ((!wanted.hasUser() || wanted.uid() == state.uid()) && wanted.gid() == state.gid());
+    }
+
+    /** Returns the part of a mode that an entry may have with its present group. If {@code wanted} is null, that is the whole mode. */
+    static int permittedMode(final EntryState state, final int mode, final Owner wanted) {
+        return wanted == null || wanted.gid() == state.gid() ? mode : CopiedModes.forAnyGroup(mode);
     }
 
     /** Null stands for any time. */

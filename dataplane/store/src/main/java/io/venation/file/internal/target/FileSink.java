@@ -279,9 +279,7 @@ public final class FileSink {
         }
         final boolean hasTime = entries.losses().attempt(() -> temporary.setTime(modified));
         failure = temporary.trySetOwner(owner);
-        entries.losses()
-                .attempt(() ->
-                        temporary.setMode(keptMode)); // last, so that the group's rights never apply to another group
+        entries.losses().attempt(() -> temporary.setMode(temporary.permittedMode(keptMode, owner)));
         state = temporary.existingState();
         entries.losses().countUnless(hasTime && state.mode() == keptMode);
         if (volume == null) {
@@ -299,6 +297,9 @@ public final class FileSink {
         }
         final EntryState before = old.state();
         failure = hasOwner(before, owner) ? null : entry.trySetOwner(owner);
+        if (EntryStates.permittedMode(before, mode, owner) != mode && entry.permittedMode(mode, owner) == mode) {
+            entries.losses().attempt(() -> entry.setMode(mode)); // the file has just got its group
+        }
         state = before.mode() == mode && hasTime(before, modified) && hasOwner(before, owner) ? before : entry.state();
         entries.losses().countUnless(state == null || state.mode() == mode);
         if (volume == null) {

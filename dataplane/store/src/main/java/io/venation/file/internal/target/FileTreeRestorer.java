@@ -63,6 +63,7 @@ public final class FileTreeRestorer {
     /** Null if the first failure ends a restore. */
     private OmittedEntries omitted;
 
+    private boolean keepsModes;
     private boolean isComplete;
     private long byteCount;
     private long fileCount;
@@ -117,6 +118,19 @@ public final class FileTreeRestorer {
         this.omitted = omitted;
     }
 
+    /** Restores the rights of the group, although a store does not record which group had them. */
+    public void keepModes() {
+        keepsModes = true;
+    }
+
+    private int permitted(final int mode) {
+        return keepsModes ? mode : CopiedModes.forAnyGroup(mode);
+    }
+
+    private int finalMode(final int mode) {
+        return modes.countNarrowed(mode, permitted(mode));
+    }
+
     /**
      * Writes a file.
      *
@@ -166,7 +180,7 @@ public final class FileTreeRestorer {
         final SourceMark origin = new SourceMark(root.toBytes(), false);
         isResumed = prepareTarget(target, origin);
         final boolean isProvided = Files.exists(target) && !origin.isMarked(target);
-        final int sourceMode = modes.ofDirectory(target, mode.orElse(OWNER_ALL));
+        final int sourceMode = finalMode(modes.ofDirectory(target, mode.orElse(OWNER_ALL)));
         return restore(target, new byte[0], false, (tree, committer) -> {
             final boolean setsTopMode = tree.tryBegin(sourceMode);
             topEntryMask = setsTopMode
@@ -184,7 +198,8 @@ public final class FileTreeRestorer {
                     if (level.directory != null) {
                         tree.deferDirectory(
                                 level.path,
-                                modes.ofDirectory(RawPath.relative(level.path), limited(level.directory.mode())),
+                                finalMode(modes.ofDirectory(
+                                        RawPath.relative(level.path), limited(level.directory.mode()))),
                                 FileTime.from(level.directory.modified()));
                     }
                 }
@@ -239,6 +254,7 @@ public final class FileTreeRestorer {
         try (TargetFileTree tree = new TargetFileTree(folder, top, isFile, null, options);
                 FileCommitter committer = new FileCommitter()) {
             work.run(tree, committer);
+            modes.reportNarrowed();
             if (tree.refusedModeCount() > 0) {
                 onWarning.accept(CopiedModes.refusedBits(tree.refusedModeCount()));
             }
@@ -287,7 +303,7 @@ public final class FileTreeRestorer {
                 writeFile(tree, committer, path, file.length(), limited(file.mode()), FileTime.from(file.modified()));
             }
             case final DirectoryEntry.Directory directory -> {
-                tree.makeDirectory(path, limited(directory.mode()));
+                tree.makeDirectory(path, permitted(limited(directory.mode())));
                 levels.push(new Level(path, directory, entries(directory.root())));
             }
             case DirectoryEntry.Tree _ -> throw new AssertionError("there was none before");
@@ -328,7 +344,7 @@ public final class FileTreeRestorer {
             LockSupport.parkNanos(ROOM_WAIT_NS);
         }
         committer.check();
-        final int keptMode = modes.ofFile(RawPath.relative(path), mode);
+        final int keptMode = finalMode(modes.ofFile(RawPath.relative(path), mode));
         final FileSink sink = tree.beginFile(path, length);
         try {
             for (long offset = 0; offset < length; ) {

@@ -77,7 +77,7 @@ public final class OldCopy implements AutoCloseable {
     }
 
     /**
-     * Gives an equal file the attributes that differ.
+     * Gives an equal file the time, and the part of the mode that it may have with its present group.
      *
      * @return false if a new file is needed: this one has changed, cannot be changed, or has other names, which would change with it.
      */
@@ -95,8 +95,9 @@ public final class OldCopy implements AutoCloseable {
             if (!hasTime(state, modified)) {
                 entry.setTime(modified);
             }
-            if (state.mode() != mode) {
-                entry.setMode(mode);
+            final int permitted = EntryStates.permittedMode(state, mode, owner);
+            if (state.mode() != permitted) {
+                entry.setMode(permitted);
             }
             return true;
         } catch (final IOException _) {

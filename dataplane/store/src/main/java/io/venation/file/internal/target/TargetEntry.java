@@ -88,15 +88,28 @@ public record TargetEntry(DirectoryHandle directory, Path name) {
         }
     }
 
-    /** Sets the owner, unless it is null. Returns the failure or null, because the entry is useful with any owner. */
+    /** Returns the part of a mode that the entry may have with its present group. If {@code owner} is null, that is the whole mode. */
+    int permittedMode(final int mode, final Owner owner) throws IOException {
+        return owner == null ? mode : EntryStates.permittedMode(existingState(), mode, owner);
+    }
+
+    /**
+     * Sets the owner, unless it is null. Returns the failure or null, because the entry is useful with any owner. The refusal of a group
+     * alone is no failure, because {@link #permittedMode} makes up for it.
+     */
     public IOException trySetOwner(final Owner owner) {
         try {
             if (owner != null) {
                 Files.setAttribute(place(), "unix:gid", owner.gid(), linkOptions());
-                Files.setAttribute(place(), "unix:uid", owner.uid(), linkOptions());
+                if (owner.hasUser()) {
+                    Files.setAttribute(place(), "unix:uid", owner.uid(), linkOptions());
+                }
             }
             return null;
         } catch (final IOException e) {
+            if (!owner.hasUser()) {
+                return null;
+            }
             return new IOException(
                     "cannot get the owner " + Integer.toUnsignedString(owner.uid()) + ":"
                             + Integer.toUnsignedString(owner.gid()) + " (" + Failures.reason(e)

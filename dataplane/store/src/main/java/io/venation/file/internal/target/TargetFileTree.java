@@ -155,14 +155,20 @@ public final class TargetFileTree implements AutoCloseable {
      * source's mode denies to other users.
      */
     public void begin(final int sourceMode) throws IOException {
+        begin(sourceMode, null);
+    }
+
+    /** Does the same for a mode that applies only to the group of an owner, unless that is null. */
+    public void begin(final int sourceMode, final Owner owner) throws IOException {
         try {
             if (top.length == 0) {
-                entries.losses().attempt(() -> DirectoryModes.narrow(root, sourceMode));
+                final int permitted = new TargetEntry(root, null).permittedMode(sourceMode, owner);
+                entries.losses().attempt(() -> DirectoryModes.narrow(root, permitted));
                 rootMode = rootMode == DirectoryModes.WRITABLE
                         ? DirectoryModes.WRITABLE
-                        : CopiedModes.narrowed(rootMode, sourceMode);
+                        : CopiedModes.narrowed(rootMode, permitted);
             } else {
-                make(SOURCE, top, sourceMode);
+                make(SOURCE, top, sourceMode, owner);
                 if (origin != null) {
                     origin.mark(root.place(RawPath.relative(top)));
                 }
@@ -187,12 +193,17 @@ public final class TargetFileTree implements AutoCloseable {
 
     /** Creates a directory. An existing one loses the rights that the source's mode denies to other users. */
     public void makeDirectory(final byte[] relative, final int sourceMode) throws IOException {
+        makeDirectory(relative, sourceMode, null);
+    }
+
+    /** Does the same for a mode that applies only to the group of an owner, unless that is null. */
+    public void makeDirectory(final byte[] relative, final int sourceMode, final Owner owner) throws IOException {
         final byte[] path = entries.locate(relative);
         if (isDropped(relative)) {
             return;
         }
         try {
-            make(relative, path, sourceMode);
+            make(relative, path, sourceMode, owner);
         } catch (final IOException e) {
             failedDirectories.add(ByteBuffer.wrap(relative.clone()));
             entries.keep(relative, null);
@@ -200,7 +211,8 @@ public final class TargetFileTree implements AutoCloseable {
         }
     }
 
-    private void make(final byte[] relative, final byte[] path, final int sourceMode) throws IOException {
+    private void make(final byte[] relative, final byte[] path, final int sourceMode, final Owner owner)
+            throws IOException {
         entries.requireClaim(relative);
         final TargetEntry entry = cursor.require(path);
         final EntryState there = entry.state();
@@ -215,10 +227,13 @@ public final class TargetFileTree implements AutoCloseable {
                 Files.delete(entry.place());
             }
             Files.createDirectory(entry.place(), DirectoryModes.PRIVATE_DIRECTORY);
-        } else if (!DirectoryModes.isReady(there.mode(), sourceMode)
+            return;
+        }
+        final int permitted = EntryStates.permittedMode(there, sourceMode, owner);
+        if (!DirectoryModes.isReady(there.mode(), permitted)
                 || (entries.options().indexDirectory == null && !DirectoryModes.isWritable(there.mode()))) {
             try (DirectoryHandle directory = entry.directory().directory(entry.name())) {
-                entries.losses().attempt(() -> DirectoryModes.narrow(directory, sourceMode));
+                entries.losses().attempt(() -> DirectoryModes.narrow(directory, permitted));
                 allowWriting(relative, directory);
             }
         } else if (!DirectoryModes.isWritable(there.mode())) {

@@ -232,9 +232,10 @@ public final class TargetFinisher implements AutoCloseable {
                 final boolean hasTime =
                         hasTime(there, modified) || entries.losses().attempt(() -> self.setTime(modified));
                 final IOException refusal = hasOwner(there, owner) ? null : self.trySetOwner(owner);
+                final int permitted = self.permittedMode(keptMode, owner);
                 final long refusedBefore = refusedModeCount;
                 entries.losses()
-                        .attempt(() -> refusedModeCount += DirectoryModes.applyMode(directory, keptMode) ? 0 : 1);
+                        .attempt(() -> refusedModeCount += DirectoryModes.applyMode(directory, permitted) ? 0 : 1);
                 final boolean isModeLost = refusedModeCount == refusedBefore
                         && ((directory.mode() ^ keptMode) & CopiedModes.FILE_BITS) != 0;
                 entries.losses().countUnless(hasTime && !isModeLost);

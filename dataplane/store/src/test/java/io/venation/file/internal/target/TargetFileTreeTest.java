@@ -344,6 +344,29 @@ final class TargetFileTreeTest {
     }
 
     @Test
+    void shouldGiveTheRightsOfAGroupToNoOtherGroup() throws IOException {
+        existing("equal");
+        Files.setAttribute(Files.createDirectory(target.resolve("directory")), "unix:mode", 0750);
+        final boolean isRoot = state("equal").uid() == 0;
+        final Owner group = Owner.ofGroup(23_456);
+        try (Copy copy = new Copy(options())) {
+            for (final String name : List.of("equal", "new")) {
+                final FileSink sink = copy.begin(name, bytes("old"));
+                sink.owner(group);
+                copy.committer.commit(sink, 0750, TIME);
+            }
+            copy.tree.makeDirectory(bytes("directory"), 0750, group);
+            assertEquals(0700, state("directory").mode());
+            copy.tree.deferDirectory(bytes("directory"), 0750, TIME, group);
+        }
+        for (final String name : List.of("equal", "new", "directory")) {
+            assertEquals(isRoot, hasOwner(state(name), group), name);
+            assertEquals(isRoot ? 0750 : 0700, state(name).mode(), name);
+        }
+        assertEquals(List.of(), failed);
+    }
+
+    @Test
     void shouldLinkOnlyFilesOfTheCopy() throws IOException {
         existing("foreign");
         try (Copy copy = new Copy(incremental())) {

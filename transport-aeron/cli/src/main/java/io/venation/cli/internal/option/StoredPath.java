@@ -73,13 +73,16 @@ public record StoredPath(String text, String object, List<ByteName> names) {
         final DirectoryReader reader = DirectoryReader.verifying(store, kernels, suite.digestAlgorithm());
         if (target.kind == RootKind.DIRECTORY) {
             final Snapshot snapshot = Snapshots.read(reader, target.root);
-            target = snapshot == null
-                    ? target
-                    : new Target(
-                            snapshot.kind(),
-                            snapshot.root(),
-                            Snapshots.topMode(reader, snapshot),
-                            Snapshots.missingCount(reader, snapshot));
+            if (snapshot != null) {
+                target = new Target(
+                        snapshot.kind(),
+                        snapshot.root(),
+                        Snapshots.topMode(reader, snapshot),
+                        Snapshots.missingCount(reader, snapshot));
+            } else if (names.isEmpty()) {
+                reader.open(target.root);
+                target = new Target(target.kind, target.root, target.mode, reader.missingCount());
+            }
         }
         for (final ByteName name : names) {
             if (target.kind != RootKind.DIRECTORY) {

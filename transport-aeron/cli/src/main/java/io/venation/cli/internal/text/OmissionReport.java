@@ -57,11 +57,12 @@ public final class OmissionReport {
         return VenationMain.EXIT_INCOMPLETE;
     }
 
-    /** Warns if a stored object lacks entries of its source. */
-    public static void warnIfIncomplete(final Console console, final String object, final long failedCount) {
+    /** Reports if a stored object lacks entries of its source, and returns the exit code of a command that uses it. */
+    public static int finish(final Console console, final String object, final long failedCount) {
         if (failedCount > 0) {
             console.error(object + " is incomplete: " + Amount.count(failedCount, "entry")
                     + " of its source could not be stored");
         }
+        return failedCount > 0 ? VenationMain.EXIT_INCOMPLETE : VenationMain.EXIT_OK;
     }
 }

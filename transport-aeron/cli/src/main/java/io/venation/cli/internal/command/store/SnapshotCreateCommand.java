@@ -1,6 +1,5 @@
 package io.venation.cli.internal.command.store;
 
-import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.SourceSelection;
 import io.venation.cli.internal.option.StoredPath;
 import io.venation.cli.internal.process.CommandFailure;
@@ -143,8 +142,7 @@ public final class SnapshotCreateCommand extends SingleStoreCommand {
         if (files.isPresent()) {
             return OmissionReport.finish(console(), files.get().omitted());
         }
-        OmissionReport.warnIfIncomplete(console(), name, missingCount);
-        return missingCount == 0 ? VenationMain.EXIT_OK : VenationMain.EXIT_INCOMPLETE;
+        return OmissionReport.finish(console(), name, missingCount);
     }
 
     /** The snapshot that is replaced can have the last copy of an entry that can no longer be read. */

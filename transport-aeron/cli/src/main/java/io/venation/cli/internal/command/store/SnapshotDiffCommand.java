@@ -1,6 +1,5 @@
 package io.venation.cli.internal.command.store;
 
-import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StoredPath;
 import io.venation.cli.internal.process.RawText;
 import io.venation.cli.internal.text.Json;
@@ -53,8 +52,9 @@ public final class SnapshotDiffCommand extends SingleStoreCommand {
         return read((store, suite) -> {
             final StoredPath.Target first = before.resolve(store, kernels(), suite);
             final StoredPath.Target second = after.resolve(store, kernels(), suite);
-            OmissionReport.warnIfIncomplete(console(), before.text(), first.missingCount());
-            OmissionReport.warnIfIncomplete(console(), after.text(), second.missingCount());
+            final int exitCode = Math.max(
+                    OmissionReport.finish(console(), before.text(), first.missingCount()),
+                    OmissionReport.finish(console(), after.text(), second.missingCount()));
             final VerifyingSource source = new VerifyingSource(store, kernels(), suite.digestAlgorithm());
             trees = new TreeDiff(source, source);
             final boolean areDirectories = first.kind() == RootKind.DIRECTORY && second.kind() == RootKind.DIRECTORY;
@@ -76,7 +76,7 @@ public final class SnapshotDiffCommand extends SingleStoreCommand {
                 final DirectoryReader reader = DirectoryReader.verifying(store, kernels(), suite.digestAlgorithm());
                 new DirectoryDiff(reader, reader, limits.limits()).compare(first.root(), second.root(), this::print);
             }
-            return VenationMain.EXIT_OK;
+            return exitCode;
         });
     }
 

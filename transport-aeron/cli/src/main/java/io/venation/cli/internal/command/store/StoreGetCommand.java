@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Implements {@code venation store get}. */
@@ -46,6 +47,11 @@ public class StoreGetCommand extends SingleStoreCommand {
                     + " directory has recorded its mode, only you can access it.")
     private Path target;
 
+    @Option(
+            names = "--keep-modes",
+            description = "Keep the rights of the group, although the copy can get another group than the source had.")
+    private boolean keepsModes;
+
     @Mixin
     private LimitOptions limits;
 
@@ -61,8 +67,9 @@ public class StoreGetCommand extends SingleStoreCommand {
             }
             final OmittedEntries omitted = OmissionReport.collector(console());
             report(object, restore(store, suite, object, omitted), omitted, (System.nanoTime() - startNs) / 1e9);
-            OmissionReport.warnIfIncomplete(console(), path.text(), object.missingCount());
-            return OmissionReport.finish(console(), omitted, "restore each as OBJECT/PATH to another name");
+            return Math.max(
+                    OmissionReport.finish(console(), path.text(), object.missingCount()),
+                    OmissionReport.finish(console(), omitted, "restore each as OBJECT/PATH to another name"));
         });
     }
 
@@ -79,6 +86,9 @@ public class StoreGetCommand extends SingleStoreCommand {
             final FileTreeRestorer restorer =
                     new FileTreeRestorer(files, directories, limits.limits(), progress, console()::error);
             restorer.continueAfterFailures(omitted);
+            if (keepsModes) {
+                restorer.keepModes();
+            }
             if (isDirectory) {
                 return restorer.restoreDirectory(object.root(), object.mode(), SourcePaths.target(target));
             }

@@ -77,7 +77,6 @@ public final class StoreLsCommand extends SingleStoreCommand {
 
     private int list(final StoreView source, final Suite suite) {
         final StoredPath.Target object = path.resolve(source, kernels(), suite);
-        OmissionReport.warnIfIncomplete(console(), path.text(), object.missingCount());
         switch (object.kind()) {
             case DIRECTORY -> {
                 final DirectoryReader reader = DirectoryReader.verifying(source, kernels(), suite.digestAlgorithm());
@@ -94,7 +93,7 @@ public final class StoreLsCommand extends SingleStoreCommand {
             }
             case FILE, FRAME -> throw new CommandFailure(path.text() + ": is not a directory or an ordered map");
         }
-        return VenationMain.EXIT_OK;
+        return OmissionReport.finish(console(), path.text(), object.missingCount());
     }
 
     /** Prints an entry of an ordered map: the kind and the length of its value, and its key. */

@@ -42,13 +42,18 @@ public final class CopyOptions {
     @Option(names = "--owners", description = "Keep the numeric user and group. This usually needs root at the target.")
     private boolean keepsOwners;
 
+    @Option(
+            names = "--keep-modes",
+            description = "Keep the rights of the group, even if the copy gets another group than SOURCE.")
+    private boolean keepsModes;
+
     @Option(names = "--hard-links", description = "Keep hard links between the files of SOURCE.")
     private boolean keepsHardLinks;
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
-    private Set<TransferFeature> features(final boolean isDryRun) {
+    private Set<TransferFeature> features(final boolean isDryRun, final boolean sharesGroups) {
         final Set<TransferFeature> features = EnumSet.allOf(TransferFeature.class);
         features.removeIf(feature -> !switch (feature) {
             case INCREMENTAL -> isIncremental;
@@ -56,13 +61,15 @@ public final class CopyOptions {
             case OWNERS -> keepsOwners;
             case HARD_LINKS -> keepsHardLinks;
             case DRY_RUN -> isDryRun;
+            case GROUPS -> sharesGroups && !keepsOwners && !keepsModes;
+            case KEEP_MODES -> keepsModes;
         });
         return features;
     }
 
     /** Refuses these options for a transfer to a store. */
     public void requireUnused() {
-        final Set<TransferFeature> features = features(false);
+        final Set<TransferFeature> features = features(false, false);
         if (!features.isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(), features.iterator().next().option() + " does not apply to a store: omit it");
@@ -87,18 +94,26 @@ public final class CopyOptions {
                 deletesBefore);
     }
 
-    /** Returns the options of a sender that prints omitted entries and the changes of a dry run. */
-    public SendOptions of(final SourceSelection selection, final Console console, final boolean json) {
+    /**
+     * Returns the options of a sender that prints omitted entries and the changes of a dry run.
+     *
+     * @param sharesGroups whether this process writes the files of the copy, so that they can keep their groups.
+     */
+    public SendOptions of(
+            final SourceSelection selection, final Console console, final boolean json, final boolean sharesGroups) {
         if ((forcesDeletion || deleteLimit != null) && !deletes()) {
             throw new ParameterException(
                     spec.commandLine(), (forcesDeletion ? "--force-delete" : "--max-delete") + " needs --delete");
+        }
+        if (keepsModes && keepsOwners) {
+            throw new ParameterException(spec.commandLine(), "--keep-modes has no effect with --owners: omit it");
         }
         if (deleteLimit != null && deleteLimit < 0) {
             throw new ParameterException(spec.commandLine(), "--max-delete=" + deleteLimit + ": must be 0 or more");
         }
         return new SendOptions(
                 selection.options(),
-                features(selection.isDryRun()),
+                features(selection.isDryRun(), sharesGroups),
                 OmissionReport.collector(console),
                 (path, isDeletion) -> TransferReport.print(console, path, isDeletion, json));
     }

@@ -221,7 +221,7 @@ public final class ReceiveCommand implements VenationCommand {
             case DELETE -> allowsDelete;
             case OWNERS -> allowsOwners;
             case HARD_LINKS -> allowsHardLinks;
-            case INCREMENTAL, DRY_RUN -> false;
+            case INCREMENTAL, DRY_RUN, GROUPS, KEEP_MODES -> false;
         });
         return features;
     }

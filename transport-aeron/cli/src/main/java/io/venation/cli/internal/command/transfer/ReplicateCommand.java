@@ -127,7 +127,7 @@ public final class ReplicateCommand implements VenationCommand {
             throw new ParameterException(spec.commandLine(), "Give either TARGET or --store DIR");
         }
         requireCompatibleOptions();
-        sendOptions = copyOptions.of(selection, console, options.json());
+        sendOptions = copyOptions.of(selection, console, options.json(), store == null);
         Signals.defer();
         try {
             final Path from = SourcePaths.existing(source);

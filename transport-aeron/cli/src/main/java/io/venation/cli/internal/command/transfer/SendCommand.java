@@ -2,6 +2,7 @@ package io.venation.cli.internal.command.transfer;
 
 import io.aeron.exceptions.AeronException;
 import io.venation.aeron.EmbeddedDriver;
+import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.ConfigFile;
 import io.venation.cli.internal.option.DurationText;
 import io.venation.cli.internal.option.HostPort;
@@ -18,6 +19,7 @@ import io.venation.cli.internal.process.Progress;
 import io.venation.cli.internal.process.RawText;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.process.VenationCommand;
+import io.venation.cli.internal.text.OmissionReport;
 import io.venation.file.FileTreeException;
 import io.venation.file.internal.source.SourcePaths;
 import io.venation.hashing.FrameKernels;
@@ -152,7 +154,7 @@ public final class SendCommand implements VenationCommand {
             copyOptions.requireUnused();
             selection.requireUnused("a stored object");
         }
-        sendOptions = copyOptions.of(selection, console, options.json());
+        sendOptions = copyOptions.of(selection, console, options.json(), false);
         Signals.defer();
         try {
             return store == null ? sendFiles(console) : sendObject(console);
@@ -193,10 +195,10 @@ public final class SendCommand implements VenationCommand {
         final FrameKernels kernels = options.kernels();
         return new StoreOpener(console, kernels).read(store, (frames, there) -> {
             final Suite suite = options.suite(store, there);
-            final StoredPath.Target object =
-                    path.names().isEmpty() ? path.object(frames, kernels, there) : path.resolve(frames, kernels, there);
+            final StoredPath.Target contents = path.resolve(frames, kernels, there);
+            final StoredPath.Target object = path.names().isEmpty() ? path.object(frames, kernels, there) : contents;
             frames.handOver(); // to the agent
-            return send(
+            final int exitCode = send(
                     console,
                     receiver,
                     -1,
@@ -207,6 +209,7 @@ public final class SendCommand implements VenationCommand {
                             suite,
                             patience.toNanos(),
                             reason -> onInterrupted(console, reason)));
+            return exitCode == VenationMain.EXIT_OK ? OmissionReport.finish(console, source, contents.missingCount()) : exitCode;
         });
     }
 

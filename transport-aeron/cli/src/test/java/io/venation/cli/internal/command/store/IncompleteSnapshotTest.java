@@ -52,10 +52,12 @@ final class IncompleteSnapshotTest {
         run(0, "snapshot sync @first @st");
         run(0, "store verify --store @st");
         assertTrue(run(0, "snapshot list --store @st").out().endsWith(" s (incomplete: lacks 1 entry)\n"));
-        assertTrue(run(0, "snapshot restore s @copy --store @st").err().contains("s is incomplete"));
+        assertTrue(run(3, "snapshot restore s @copy --store @st").err().contains("s is incomplete"));
         assertEquals("z", Files.readString(work.resolve("copy/good/z.txt")));
+        run(3, "store ls s --store @st");
+        run(0, "store get s/good @good --store @st");
         run(3, "snapshot create part --root s/bad --store @st");
-        final String warnings = run(0, "snapshot diff s/good part --store @st").err();
+        final String warnings = run(3, "snapshot diff s/good part --store @st").err();
         assertTrue(warnings.contains("part is incomplete") && !warnings.contains("good"), warnings);
     }
 
@@ -77,8 +79,9 @@ final class IncompleteSnapshotTest {
                 .mapFrom(run(3, "store put @src --store @st --json").out())
                 .get("root");
         final String get = "store get --json --store @st " + root;
-        assertFalse(JSON.std.mapFrom(run(0, get + " @all").out()).containsKey("complete"));
-        assertEquals(false, JSON.std.mapFrom(run(0, get + "/bad @bad").out()).get("complete"));
+        assertEquals(false, JSON.std.mapFrom(run(3, get + " @all").out()).get("complete"));
+        run(3, "snapshot create s --store @st --root " + root);
+        assertEquals(false, JSON.std.mapFrom(run(3, get + "/bad @bad").out()).get("complete"));
     }
 
     @Test
