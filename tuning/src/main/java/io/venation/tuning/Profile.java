@@ -17,7 +17,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Contains settings that change the speed of streams, and never their content. The two ends of a stream can have different
@@ -122,7 +121,7 @@ public final class Profile {
         }
         final List<TypedText.Line> lines = read(name);
         final List<String> errors = new ArrayList<>();
-        for (final Setting setting : Setting.parse(lines, Set.of())) {
+        for (final Setting setting : Setting.parse(lines)) {
             try {
                 final String value = setting.value(false);
                 final Key key = find(Key.values(), setting.key());

@@ -50,8 +50,8 @@ public final class Excludes {
     }
 
     /**
-     * Returns whether a pattern matches nothing in rsync, because it has a slash in brackets. A command without deletion omits it. This class
-     * applies it, because a receiver must not delete the entries that an earlier release has excluded with it.
+     * Returns whether a pattern matches nothing in rsync, because it has a slash in brackets. This class applies such a pattern, and
+     * the commands refuse it.
      */
     public boolean differsFromRsync() {
         return rules.stream().anyMatch(rule -> rule.pattern().differsFromRsync());

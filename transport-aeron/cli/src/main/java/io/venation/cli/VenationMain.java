@@ -13,6 +13,7 @@ import io.venation.hashing.Kernels;
 import io.venation.internal.MissingFlagsException;
 import io.venation.nativehash.internal.ProcessDirectory;
 import io.venation.tuning.Profile;
+import io.venation.tuning.internal.KnownProperties;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -21,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.ServiceLoader;
@@ -104,7 +106,10 @@ public final class VenationMain extends CommandGroup {
      */
     public static void main(final String[] args) {
         LOGGING.forEach(System.getProperties()::putIfAbsent);
-        System.exit(run(args, Console.ofProcess()));
+        final Console console = Console.ofProcess();
+        final List<String> problems = KnownProperties.problems(System.getProperties().stringPropertyNames());
+        problems.forEach(console::error);
+        System.exit(problems.isEmpty() ? run(args, console) : EXIT_USAGE);
     }
 
     /**
@@ -206,7 +211,7 @@ public final class VenationMain extends CommandGroup {
         final String[] expanded;
         try {
             requireUtf8(commandLine, args);
-            expanded = ConfigFile.expand(commandLine, args);
+            expanded = ConfigFile.expand(commandLine, args, console::error);
         } catch (final ParameterException e) {
             return commandLine.getParameterExceptionHandler().handleParseException(e, args);
         }

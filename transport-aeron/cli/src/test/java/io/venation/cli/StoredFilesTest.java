@@ -133,7 +133,8 @@ final class StoredFilesTest {
         assertEquals(
                 recorded("frame.proof.json").get("digest"),
                 lastLine(folder.output("inspect ./new.proof --json")).get("digest"));
-        CommandFolder.outputOf(CommandRun.withInput("three\n".getBytes(UTF_8), folder.words("link write ./orders")));
+        CommandFolder.outputOf(CommandRun.withInput(
+                "three\n".getBytes(UTF_8), folder.words("link write ./orders --acknowledge durable")));
         final String address = FreePort.findAddress();
 
         try (Threaded source = new TestNode(path.resolve("source-keys"))

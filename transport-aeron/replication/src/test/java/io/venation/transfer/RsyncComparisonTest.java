@@ -154,6 +154,8 @@ final class RsyncComparisonTest {
         if (IS_ROOT) {
             features.add(TransferFeature.OWNERS);
             command.addAll(List.of("-og", "--numeric-ids"));
+        } else {
+            features.add(TransferFeature.KEEP_MODES);
         }
         final List<String> patterns =
                 Stream.generate(() -> any(PATTERNS)).limit(random.nextInt(3)).toList();

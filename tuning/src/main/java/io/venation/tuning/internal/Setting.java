@@ -3,13 +3,10 @@ package io.venation.tuning.internal;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,12 +34,10 @@ public record Setting(TypedText.Line line, String key, String typed) {
      * Splits a file into its entries.
      *
      * @param lines of the file.
-     * @param addingKeys whose entries all count. For other keys, only the last entry counts.
-     * @return the entries that count, in the order of the file.
+     * @return the entries, in the order of the file.
      */
-    public static List<Setting> parse(final List<TypedText.Line> lines, final Set<String> addingKeys) {
+    public static List<Setting> parse(final List<TypedText.Line> lines) {
         final List<Setting> settings = new ArrayList<>();
-        final Map<String, Integer> lastLines = new HashMap<>();
         final Iterator<TypedText.Line> rest = lines.iterator();
         while (rest.hasNext()) {
             final TypedText.Line first = rest.next();
@@ -51,12 +46,9 @@ public record Setting(TypedText.Line line, String key, String typed) {
                 final MatchResult entry =
                         ENTRY.matcher(line.exact()).results().findFirst().orElseThrow();
                 final String key = unescaped(entry.group(1)).orElse(entry.group(1));
-                lastLines.put(key, line.number());
                 settings.add(new Setting(line, key, entry.group(2)));
             }
         }
-        settings.removeIf(
-                setting -> !addingKeys.contains(setting.key) && setting.line.number() < lastLines.get(setting.key));
         return settings;
     }
 

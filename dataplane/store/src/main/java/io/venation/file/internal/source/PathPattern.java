@@ -3,6 +3,7 @@ package io.venation.file.internal.source;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Matches relative paths against one pattern of {@code Excludes}, byte by byte. It does not backtrack, so the time is at
@@ -10,6 +11,7 @@ import java.util.List;
  */
 public final class PathPattern {
     private static final int BYTE_COUNT = 256;
+    private static final Pattern IMPOSSIBLE_NAME = Pattern.compile("(\\A|/)\\.\\.?(/|\\z)|//|\\A/\\z");
     private static final Step ANY = new Step(ranges("\0.0\377"), false);
     private static final Step STAR = new Step(ANY.bytes(), true);
     private static final Step STARS = new Step(ranges("\0\377"), true);
@@ -36,6 +38,10 @@ public final class PathPattern {
     public PathPattern(final String pattern) {
         if (pattern.isEmpty()) {
             throw new IllegalArgumentException("a pattern must follow the sign");
+        }
+        if (IMPOSSIBLE_NAME.matcher(pattern).find()) {
+            throw new IllegalArgumentException(
+                    "the pattern matches nothing, because no path has ., .. or an empty name. For the top of the source, write /NAME");
         }
         isForDirectories = pattern.length() > 1 && pattern.endsWith("/");
         isAnchored = pattern.startsWith("/");

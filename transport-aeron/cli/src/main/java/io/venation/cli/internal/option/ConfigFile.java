@@ -12,9 +12,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -24,7 +27,8 @@ import picocli.CommandLine.ParameterException;
 
 /**
  * Defines {@code --config}, and adds the options of that file to the command line. The file is a properties file. Its keys
- * are the names of options without the hyphens. An option on the command line replaces the one in the file.
+ * are the names of options without the hyphens. An option on the command line replaces the one in the file. An entry that has no
+ * effect for another reason is refused or reported.
  */
 public final class ConfigFile {
     private static final String NAME = "--config";
@@ -34,7 +38,7 @@ public final class ConfigFile {
     /** System properties that the file can contain. {@code venation tune link} prints them. */
     private static final Set<String> PROPERTIES = Set.of(
             SessionEndpoint.TERM_LENGTH_PROPERTY, ReceiveLimits.TERM_LENGTH_PROPERTY, ReceiveLimits.MEMORY_PROPERTY);
-    /** A command ignores these keys if it lacks the option, so that one file serves all commands at both ends of a line. */
+    /** A command skips these keys if it lacks the option, so that one file serves all commands at both ends of a line. */
     private static final Set<String> SHARED_KEYS = Set.of(
             "acknowledge",
             "deduplicate",
@@ -47,8 +51,15 @@ public final class ConfigFile {
             "receive-port",
             "restart",
             "tcp");
-    /** Each entry with one of these keys counts, and so does the command line. For other keys, the last value applies. */
-    private static final Set<String> ADDING_KEYS = Set.of("exclude", "exclude-from", "peer");
+    /** The commands that must not skip a shared key, because their users would rely on its protection, with the remedy. */
+    private static final Map<String, String> MISLEADING_KEYS = Map.of(
+            "link source: acknowledge", "each writer chooses its own level. Give it to `link write`",
+            "link sink: acknowledge", "each writer chooses its own level. Give it to `link write`",
+            "receive: keep", "it deletes nothing. Give it only to the commands of a link",
+            "snapshot sync: keep", "it deletes nothing by age or size. Give it only to the commands of a link");
+
+    /** The command line adds to the entries with these keys. It replaces all others. */
+    private static final Set<String> ADDING_KEYS = Set.of("exclude", "exclude-from", "keep", "peer");
 
     @Option(
             names = NAME,
@@ -61,10 +72,11 @@ public final class ConfigFile {
      *
      * @param main contains the command.
      * @param args a command line.
+     * @param onNote receives a line if the command skips entries of the file.
      * @return the arguments, unchanged if they contain no such option.
      * @throws ParameterException if the file is unreadable or has wrong entries. The message lists all of them.
      */
-    public static String[] expand(final CommandLine main, final String[] args) {
+    public static String[] expand(final CommandLine main, final String[] args, final Consumer<String> onNote) {
         CommandLine command = main;
         int nameCount = 0;
         for (int i = 0; i < args.length; i++) { // options such as --profile can come before the name of a command
@@ -88,7 +100,7 @@ public final class ConfigFile {
         }
         final String file = isJoined ? args[index].substring(NAME.length() + 1) : args[index + 1];
         final List<String> expanded = new ArrayList<>(Arrays.asList(args).subList(0, nameCount));
-        expanded.addAll(options(main, command, file, args));
+        expanded.addAll(options(main, command, file, args, onNote));
         expanded.addAll(Arrays.asList(args).subList(nameCount, index));
         expanded.addAll(Arrays.asList(args).subList(isJoined ? index + 1 : index + 2, args.length));
         final String[] result = expanded.toArray(String[]::new);
@@ -108,7 +120,11 @@ public final class ConfigFile {
     }
 
     private static List<String> options(
-            final CommandLine main, final CommandLine command, final String file, final String[] args) {
+            final CommandLine main,
+            final CommandLine command,
+            final String file,
+            final String[] args,
+            final Consumer<String> onNote) {
         final List<TypedText.Line> lines;
         try {
             lines = TypedText.read(Path.of(file), LENGTH_LIMIT);
@@ -117,14 +133,28 @@ public final class ConfigFile {
         }
         final List<String> options = new ArrayList<>();
         final List<String> errors = new ArrayList<>();
-        for (final Setting setting : Setting.parse(lines, ADDING_KEYS)) {
+        final List<String> skipped = new ArrayList<>();
+        final List<Setting> settings = Setting.parse(lines);
+        final Map<String, Setting> lastSettings = new HashMap<>();
+        settings.forEach(setting -> lastSettings.put(setting.key(), setting));
+        for (final Setting setting : settings) {
             final String key = setting.key();
             final OptionSpec option =
                     NAME.equals("--" + key) ? null : command.getCommandSpec().findOption("--" + key);
+            final int lastLine = lastSettings.get(key).line().number();
+            final String entry = key + " in line " + setting.line().number();
             try {
-                if (PROPERTIES.contains(key)) {
+                if (option == null && SHARED_KEYS.contains(key)) {
+                    requireHarmless(command, key);
+                    skipped.add(entry + " (for other commands)");
+                } else if (setting.line().number() < lastLine && (option == null || !option.isMultiValue())) {
+                    if (key.equals("acknowledge")) {
+                        throw new IllegalArgumentException(key + ": is repeated in line " + lastLine + ". Remove one");
+                    }
+                    skipped.add(entry + " (replaced by line " + lastLine + ")");
+                } else if (PROPERTIES.contains(key)) {
                     setProperty(key, setting.value(false));
-                } else if (option != null || !SHARED_KEYS.contains(key)) {
+                } else {
                     argument(main, command, option, setting).ifPresent(options::add);
                 }
             } catch (final IllegalArgumentException | ParameterException e) {
@@ -134,11 +164,22 @@ public final class ConfigFile {
         if (!errors.isEmpty()) {
             throw new ParameterException(command, file + ": " + String.join("; ", errors));
         }
+        if (!skipped.isEmpty()) {
+            onNote.accept(file + ": not used: " + String.join(", ", skipped));
+        }
         options.removeIf(option -> {
             final String name = option.split("=", 2)[0];
             return indexOf(args, name) >= 0 && !ADDING_KEYS.contains(name.substring(2));
         });
         return options;
+    }
+
+    private static void requireHarmless(final CommandLine command, final String key) {
+        final String name = command.getCommandSpec().qualifiedName(" ").replaceFirst("\\S+ ", "");
+        final String reason = MISLEADING_KEYS.get(name + ": " + key);
+        if (reason != null) {
+            throw new IllegalArgumentException(key + ": has no effect on `" + name + "`, because " + reason);
+        }
     }
 
     /** Returns the checked argument for an entry; none for a flag that is off. */

@@ -7,13 +7,11 @@ import io.venation.file.internal.Failures;
 import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
 import java.nio.channels.Channels;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -109,26 +107,18 @@ public final class SourceSelection {
         }
     }
 
-    /** If so, a pattern must protect the entries that it has protected in earlier releases. */
-    private boolean deletes() {
-        return Stream.of("--delete", "--delete-before")
-                .map(spec::findOption)
-                .anyMatch(option -> option != null && option.<Boolean>getValue());
+    private Path source() {
+        final String typed = spec.positionalParameters().stream()
+                .filter(parameter -> parameter.paramLabel().matches("SOURCE|PATH"))
+                .flatMap(parameter -> parameter.stringValues().stream())
+                .findFirst()
+                .orElse("/");
+        return Path.of(typed).toAbsolutePath().normalize();
     }
 
     private byte[] checked(final String pattern, final UnaryOperator<String> problem) {
-        final byte[] bytes = pattern.getBytes(StandardCharsets.UTF_8);
         try {
-            if (!Excludes.of(List.of(bytes)).differsFromRsync()) {
-                return bytes;
-            }
-            final String effect = deletes()
-                    ? "still applies with --delete, although it matches nothing in rsync"
-                    : "matches nothing, as in rsync";
-            Console.of(spec)
-                    .error(problem.apply(
-                            effect + ", because it has a slash in brackets. Omit that slash, or write ? for [^/]"));
-            return deletes() ? bytes : new byte[0];
+            return TypedPattern.check(pattern, source());
         } catch (final IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), problem.apply(e.getMessage()), e);
         }

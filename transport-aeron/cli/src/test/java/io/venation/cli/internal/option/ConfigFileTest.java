@@ -33,9 +33,11 @@ final class ConfigFileTest {
     @TempDir
     private Path folder;
 
+    private final List<String> notes = new ArrayList<>();
+
     private List<String> expand(final byte[] content) throws IOException {
         final Path file = Files.write(folder.resolve("config"), content);
-        return List.of(ConfigFile.expand(MAIN, new String[] {"receive", "--config", file.toString()}));
+        return List.of(ConfigFile.expand(MAIN, new String[] {"receive", "--config", file.toString()}, notes::add));
     }
 
     private void assertRefused(final byte[] content, final String cause) {
@@ -97,9 +99,33 @@ final class ConfigFileTest {
                 Files.writeString(folder.resolve("config"), "name=x\nexclude=a\nexclude-from=b\nexclude=c\nname=y");
         final Copy copy = new Copy();
         final CommandLine command = new CommandLine(copy);
-        command.parseArgs(ConfigFile.expand(command, new String[] {"--config=" + file, "--exclude=d"}));
+        command.parseArgs(ConfigFile.expand(command, new String[] {"--config=" + file, "--exclude=d"}, notes::add));
         assertEquals(List.of("a", "b", "c", "d"), copy.patterns);
         assertEquals("y", copy.name);
+        assertEquals(List.of(file + ": not used: name in line 1 (replaced by line 5)"), notes);
+    }
+
+    @Test
+    void shouldReportASharedKeyThatItSkips() throws IOException {
+        assertEquals(List.of("receive"), expand("rate=80m".getBytes(UTF_8)));
+        assertEquals(List.of(folder.resolve("config") + ": not used: rate in line 1 (for other commands)"), notes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "receive, keep=7d, has no effect on `receive`",
+        "snapshot sync, keep=7d, has no effect on `snapshot sync`",
+        "link source, acknowledge=in-sync, Give it to `link write`",
+        "link sink, acknowledge=in-sync, Give it to `link write`",
+        "link write, acknowledge=in-sync acknowledge=written, is repeated in line 2"
+    })
+    void shouldRefuseAProtectionThatWouldNotApply(final String command, final String lines, final String cause)
+            throws IOException {
+        final Path file = Files.writeString(folder.resolve("config"), lines.replace(' ', '\n'));
+        final String[] args = (command + " --config=" + file).split(" ", -1);
+        final String message = assertThrows(ParameterException.class, () -> ConfigFile.expand(MAIN, args, notes::add))
+                .getMessage();
+        assertTrue(message.contains(cause), message);
     }
 
     @Test
@@ -107,9 +133,9 @@ final class ConfigFileTest {
         final Path file = Files.writeString(folder.resolve("config"), "exclude='\\*'\nexclude=a # C:\\a");
         final CommandLine command = new CommandLine(new Copy());
         final String[] args = {"--config=" + file};
-        assertEquals(List.of("--exclude=\\*", "--exclude=a"), List.of(ConfigFile.expand(command, args)));
+        assertEquals(List.of("--exclude=\\*", "--exclude=a"), List.of(ConfigFile.expand(command, args, notes::add)));
         Files.writeString(file, "exclude=\\*");
-        assertThrows(ParameterException.class, () -> ConfigFile.expand(command, args));
+        assertThrows(ParameterException.class, () -> ConfigFile.expand(command, args, notes::add));
     }
 
     @ParameterizedTest

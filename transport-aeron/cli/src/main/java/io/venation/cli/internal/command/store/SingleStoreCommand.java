@@ -38,6 +38,10 @@ abstract class SingleStoreCommand extends StorageCommand {
                     .orElseThrow(() -> new ParameterException(
                             spec().commandLine(), "Missing --store DIR, and " + DefaultStore.VARIABLE + " is not set"));
         }
+        if (spec().commandLine().getParseResult().hasMatchedOption("--dir") && !NodeKeyOption.isAddress(location)) {
+            throw new ParameterException(
+                    spec().commandLine(), "--dir applies only to the store of a network: omit it, or give --store HOST:PORT");
+        }
         return location;
     }
 

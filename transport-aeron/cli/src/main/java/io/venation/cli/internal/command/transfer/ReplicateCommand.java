@@ -146,6 +146,9 @@ public final class ReplicateCommand implements VenationCommand {
         if (store != null) {
             copyOptions.requireUnused();
         }
+        if (mtu.bytes() != 0 && transport == Transport.ipc) {
+            throw new ParameterException(spec.commandLine(), "--mtu needs --transport udp");
+        }
         if (selection.isDryRun() && store != null) {
             throw new ParameterException(
                     spec.commandLine(), "--dry-run needs TARGET. For a store: venation store put --dry-run");

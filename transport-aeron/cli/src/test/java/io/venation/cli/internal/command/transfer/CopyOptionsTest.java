@@ -179,16 +179,18 @@ final class CopyOptionsTest {
     }
 
     @Test
-    void shouldReadASlashInBracketsAsRsyncDoes() throws IOException {
+    void shouldRefuseAPatternThatWouldMatchNothing() throws IOException {
         Files.createFile(Files.createDirectory(source.resolve("d")).resolve("a.log"));
-        replicate(0, "--exclude=+ [^/]ile", "--exclude=/[^/]ile", "--exclude=**[^/].log");
+        replicate(0, "--exclude=/[^/]ile", "--exclude=**[^/].log");
         assertFalse(Files.exists(target.resolve("file")) || Files.exists(target.resolve("d/a.log")));
-        final Path surplus = Files.createFile(target.resolve("old.log"));
-        expect(0, "still applies with --delete", replicate(0, "--exclude=[^/]*.log", "--delete"));
-        assertTrue(Files.exists(surplus));
+        expect(2, "slash in brackets", replicate(2, "--exclude=[^/]*.log"));
+        expect(2, "write /NAME", replicate(2, "--exclude=./d"));
+        expect(2, "Write /d", replicate(2, "--exclude=" + source.resolve("d")));
+        expect(2, "braces", replicate(2, "--exclude=*.{log,tmp}"));
+        expect(2, "quotes", replicate(2, "--exclude=\"*.log\""));
+        expect(2, "comment", replicate(2, "--exclude=*.log # old"));
+        expect(2, "needs --transport udp", replicate(2, "--mtu=1408"));
         assertFalse(Files.exists(target.resolve("d/a.log")));
-        expect(0, "matches nothing, as in rsync", replicate(0, "--exclude=[^/]*.log"));
-        assertTrue(Files.exists(target.resolve("d/a.log")));
     }
 
     @Test
