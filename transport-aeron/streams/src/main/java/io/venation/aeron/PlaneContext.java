@@ -7,6 +7,7 @@ import io.venation.message.MessageLimits;
 import io.venation.receipt.Suite;
 import io.venation.tuning.Profile;
 import io.venation.tuning.internal.ChannelLimits;
+import io.venation.tuning.internal.KnownProperties;
 import io.venation.tuning.internal.SocketBuffers;
 import java.util.List;
 import java.util.Objects;
@@ -17,6 +18,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.SystemUtil;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
+import org.slf4j.LoggerFactory;
 
 /**
  * Contains the settings of a plane. Each setting has a default. A system property replaces the default, and a
@@ -63,12 +65,17 @@ public final class PlaneContext implements Cloneable {
             .mapToObj(Suite::ofByte)
             .toList();
 
+    static { // only a warning, because an application can have its own properties with this prefix
+        KnownProperties.problems(System.getProperties().stringPropertyNames())
+                .forEach(problem -> LoggerFactory.getLogger(PlaneContext.class).warn(problem));
+    }
+
     private final Profile profile;
     private String aeronDirectoryName = System.getProperty(AERON_DIRECTORY_PROPERTY);
     /** The name of the mode, because its type belongs to Aeron's driver. */
     private String threadingMode;
 
-    private boolean sharesDriver = Boolean.getBoolean(SHARES_DRIVER_PROPERTY);
+    private boolean sharesDriver = flag(SHARES_DRIVER_PROPERTY);
     private Aeron aeron;
     /** Null for those of the system properties. */
     private LineOptions lineOptions;
@@ -79,12 +86,12 @@ public final class PlaneContext implements Cloneable {
     private Suite suite = choice(SUITE_PROPERTY, SUITES, Suite::label, Suite.DEFAULT);
     private VerifyMode verifyMode =
             choice(VERIFY_MODE_PROPERTY, List.of(VerifyMode.values()), VerifyMode::name, VerifyMode.EAGER);
-    private int sealWorkers = Integer.getInteger(SEAL_WORKERS_PROPERTY, 0);
-    private int verifyWorkers = Integer.getInteger(VERIFY_WORKERS_PROPERTY, 0);
-    private boolean requiresContinuity = Boolean.getBoolean(CONTINUITY_PROPERTY);
-    private long firstSequence = Long.getLong(FIRST_SEQUENCE_PROPERTY, 0);
+    private int sealWorkers = number(SEAL_WORKERS_PROPERTY, Integer::decode);
+    private int verifyWorkers = number(VERIFY_WORKERS_PROPERTY, Integer::decode);
+    private boolean requiresContinuity = flag(CONTINUITY_PROPERTY);
+    private long firstSequence = number(FIRST_SEQUENCE_PROPERTY, Long::decode);
     private long claimDeadlineNs = SystemUtil.getDurationInNanos(CLAIM_DEADLINE_PROPERTY, 0);
-    private boolean isOpen = Boolean.getBoolean(OPEN_PROPERTY);
+    private boolean isOpen = flag(OPEN_PROPERTY);
     private ReceiveLimits receiveLimits = ReceiveLimits.ofProperties();
     private MessageLimits messageLimits = MessageLimits.ofProperties();
     private long closeTimeoutNs = SystemUtil.getDurationInNanos(CLOSE_TIMEOUT_PROPERTY, TimeUnit.SECONDS.toNanos(5));
@@ -122,6 +129,24 @@ public final class PlaneContext implements Cloneable {
      */
     public Profile profile() {
         return profile;
+    }
+
+    private static boolean flag(final String property) {
+        final String text = System.getProperty(property, "false");
+        if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
+            throw new IllegalArgumentException(property + "=" + text + ": must be true or false");
+        }
+        return Boolean.parseBoolean(text);
+    }
+
+    /** Returns the number in a system property, or 0 without it. */
+    private static <T> T number(final String property, final Function<String, T> parser) {
+        final String text = System.getProperty(property, "0");
+        try {
+            return parser.apply(text);
+        } catch (final NumberFormatException e) {
+            throw new IllegalArgumentException(property + "=" + text + ": must be a whole number", e);
+        }
     }
 
     /** Returns the value that a system property names. */

@@ -214,6 +214,13 @@ final class LatticePlaneTest {
                 "venation.verify.mode=OFF: must be one of [EAGER, DEFERRED, OFF_UNVERIFIED]",
                 assertThrows(IllegalArgumentException.class, PlaneContext::new).getMessage());
         System.clearProperty(PlaneContext.VERIFY_MODE_PROPERTY);
+        for (final String property : List.of(PlaneContext.CONTINUITY_PROPERTY, PlaneContext.SEAL_WORKERS_PROPERTY)) {
+            System.setProperty(property, "yes");
+            assertTrue(assertThrows(IllegalArgumentException.class, PlaneContext::new)
+                    .getMessage()
+                    .startsWith(property + "=yes: must be "));
+            System.clearProperty(property);
+        }
         System.setProperty(PlaneContext.SUITE_PROPERTY, "md5");
         assertTrue(assertThrows(IllegalArgumentException.class, PlaneContext::new)
                 .getMessage()

@@ -239,7 +239,7 @@ public final class SendCommand implements VenationCommand {
             throws IOException {
         receivePort.requireFree();
         try (NodeConnections nodes = network.connect(address, receiver, keys);
-                EmbeddedDriver driver = address.launchDriver(line.options(), nodes);
+                EmbeddedDriver driver = network.admitUsers(address.launchDriver(line.options(), nodes));
                 Progress progress = Progress.of(console, "sent", totalBytes, options.json() || selection.isDryRun())) {
             final TransferReport report = SendRunner.run(
                     agent.apply(SessionContext.of(driver.aeron(), options.kernels(), nodes)),
