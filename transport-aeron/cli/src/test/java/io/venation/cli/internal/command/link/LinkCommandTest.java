@@ -236,7 +236,7 @@ final class LinkCommandTest {
             assertFails(2, "noise: no such option", run);
             assertTrue(run.err().contains("venation.line.term=5242880: must be a power of two"), run::toString);
             assertTrue(run.err().contains("venation.receive.memory.limit=much: must be a size"), run::toString);
-            assertFalse(run.err().contains("keep"), run::toString);
+            assertEquals(words.matches("(receive|snapshot sync) .*"), run.err().contains("keep"), run::toString);
             assertEquals(
                     words.matches("(link source|send|store serve) .*"),
                     run.err().contains("fast"),
