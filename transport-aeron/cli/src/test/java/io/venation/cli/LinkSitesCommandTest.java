@@ -58,11 +58,11 @@ final class LinkSitesCommandTest {
             sink.interrupt();
             source.interrupt();
         }
-        write("order 2", words("a", "link write /srv/orders --lines"));
+        write("order 2", words("a", "link write /srv/orders --lines --acknowledge durable"));
 
         assertEquals(
                 0, CommandRun.of(words("b", "link promote /srv/orders --force")).exitCode());
-        write("order 3", words("b", "link write /srv/orders --lines"));
+        write("order 3", words("b", "link write /srv/orders --lines --acknowledge durable"));
         try (Threaded source = Threaded.start(words("b", "link source /srv/orders --listen site-b --page 0"));
                 Threaded sink = Threaded.start(words("a", "link sink site-b /srv/orders --rewind --page 0"))) {
             sink.waitFor(() -> sink.err()

@@ -193,7 +193,7 @@ final class KilledLinkTest {
             final long count = writtenCount + MixedMessages.CYCLE;
             assertEquals(
                     0,
-                    CommandRun.of("link", "promote", copy().toString(), "--force")
+                    CommandRun.of("link", "promote", copy().toString(), "--force", "--alone")
                             .exitCode());
             final CommandRun replay = CommandRun.withInput(
                     MixedMessages.framed(acknowledgedCount - 1, count),

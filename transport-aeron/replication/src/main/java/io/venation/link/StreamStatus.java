@@ -220,7 +220,7 @@ public record StreamStatus(
 
     /** Returns the advice for an original whose peers are absent. */
     public static String remedyWithoutPeer(final Path directory) {
-        return "To continue on one disk until a peer is back: venation link promote --force --alone " + directory
+        return "If no peer has taken the stream over, you can continue on one disk until one is back: venation link promote --force --alone " + directory
                 + ". If a peer is gone for good, remove its --peer, and run: venation link forget " + directory
                 + " SITE";
     }

@@ -10,6 +10,7 @@ import io.venation.link.StreamStatus;
 import io.venation.link.internal.site.SiteLocks;
 import io.venation.link.internal.write.Originals;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -87,6 +88,11 @@ final class StallReporter implements AutoCloseable {
         }
         if (++waitingChecks < PATIENT_CHECKS) {
             return;
+        }
+        if (Files.exists(directory.resolve(SiteLocks.RUN)) && !SiteLocks.isHeld(directory, SiteLocks.RUN)) {
+            report("waiting, because no `venation link run` serves " + directory
+                    + ". Start it. Another site can have taken the stream over meanwhile");
+            return; // the states of the sites are old
         }
         final List<StreamStatus.Peer> sites =
                 StreamStatus.of(directory, control, System.currentTimeMillis()).sites();
