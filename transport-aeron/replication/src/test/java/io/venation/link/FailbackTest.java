@@ -142,10 +142,7 @@ final class FailbackTest extends LinkSites {
     @Test
     void shouldNotRewindWithoutACommonFrame() throws Exception {
         diverge(3, texts("lost", 40), texts("later", 40));
-        try (JournalControl control = JournalControl.open(folder.resolve("b"))) {
-            new Retention(1, Long.MAX_VALUE)
-                    .apply(folder.resolve("b"), control, System.currentTimeMillis(), 0, _ -> {});
-        }
+        LinkTest.overtake(folder.resolve("b"), new Retention(1, Long.MAX_VALUE));
         try (LinkAgent source = source("b")) {
             assertRefused("they differ before frame 32", source, rewinding("a"));
         }
@@ -157,10 +154,7 @@ final class FailbackTest extends LinkSites {
         diverge(3, List.of(), List.of());
         replicate("b", copy("", "c"));
         write("b", texts("later", 40));
-        try (JournalControl control = JournalControl.open(folder.resolve("b"))) {
-            new Retention(1, Long.MAX_VALUE)
-                    .apply(folder.resolve("b"), control, System.currentTimeMillis(), 0, _ -> {});
-        }
+        LinkTest.overtake(folder.resolve("b"), new Retention(1, Long.MAX_VALUE));
         try (LinkAgent source = source("b")) {
             assertRefused("add --restart", source, copy("", "c"));
         }

@@ -99,6 +99,16 @@ final class LinkTest {
                 .close();
     }
 
+    /** Applies a retention as if a further site had all frames, so that it can overtake the real copies. */
+    static void overtake(final Path directory, final Retention retention) throws IOException {
+        try (JournalControl control = JournalControl.open(directory)) {
+            final PeerStatus further = control.peer("further");
+            further.confirm(control.durable(), control.state().epoch().id(), 1);
+            retention.apply(directory, control, System.currentTimeMillis(), 0, _ -> {});
+            further.remove();
+        }
+    }
+
     private void write(final Path directory, final int count, final Retention retention) throws IOException {
         try (LinkWriter writer = LinkWriter.open(directory, kernels, new Acknowledgement.Durable(), retention)) {
             for (int i = 0; i < count; i++) {
@@ -432,6 +442,8 @@ final class LinkTest {
                 Turns.until(() -> hasAll(source, "copy"), source, sink);
             }
             write(origin, 5 * SEGMENT_FRAMES, TWO_SEGMENTS);
+            assertEquals(0, Halves.control(source).first(), "a weaker writer deletes frames that no copy has");
+            overtake(origin, TWO_SEGMENTS);
             final long first = Halves.control(source).first();
             assertTrue(first > 10);
             try (LinkAgent sink = sink("copy", false)) {
@@ -471,7 +483,8 @@ final class LinkTest {
             try (LinkAgent sink = sink("copy", false)) {
                 Turns.until(() -> hasAll(source, "copy"), source, sink);
             }
-            write(origin, 5 * SEGMENT_FRAMES, TWO_SEGMENTS);
+            write(5 * SEGMENT_FRAMES);
+            overtake(origin, TWO_SEGMENTS);
             final long first = Halves.control(source).first();
             try (LinkAgent sink = sink("copy", true)) {
                 Turns.until(() -> hasAll(source, "copy"), source, sink);

@@ -112,10 +112,8 @@ final class ThreeSitesTest extends LinkSites {
     }
 
     private void keepLastSegment(final String site) throws IOException {
-        try (JournalControl control = JournalControl.open(journal(site))) {
-            new Retention(1, Long.MAX_VALUE).apply(journal(site), control, 0, 0, _ -> {});
-            assertEquals(2 * SEGMENT_FRAMES, control.first());
-        }
+        LinkTest.overtake(journal(site), new Retention(1, Long.MAX_VALUE));
+        assertEquals(2L * SEGMENT_FRAMES, at(site, JournalControl::first));
     }
 
     private void copyDirectory(final String from, final String to) throws IOException {

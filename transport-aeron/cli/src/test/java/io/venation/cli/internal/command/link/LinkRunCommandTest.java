@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("slow")
 final class LinkRunCommandTest {
+    private static final String LOCAL = "write --lines --acknowledge durable";
     private static final String SAFE = "write --lines --acknowledge replicated=1";
 
     @TempDir
@@ -238,12 +239,12 @@ final class LinkRunCommandTest {
             first.waitFor(() -> code("a", "/original/orders") == 200 && code("a", "/original/prices") == 200);
             a.forEach(stream -> stream.write(SAFE, "one"));
         }
-        a.forEach(stream -> stream.write("write --lines", "lost"));
+        a.forEach(stream -> stream.write(LOCAL, "lost"));
         for (final JournalCommands stream : b) {
             Files.delete(stream.directory().resolve("run/venation.lock"));
             Files.delete(stream.directory().resolve("run")); // otherwise the command waits for a service
             stream.out("promote --force");
-            stream.write("write --lines", "two");
+            stream.write(LOCAL, "two");
         }
         final JournalCommands site = new JournalCommands(folder.resolve("b"));
         final String forget = "forget " + addresses.get("a");
@@ -254,7 +255,8 @@ final class LinkRunCommandTest {
                 b.getFirst().write(SAFE, "three");
                 assertEquals("one\ntwo\nthree\n", a.getFirst().out("read"));
                 assertEquals("lost\n", new JournalCommands(folder.resolve("a/orders/tail-1")).out("read"));
-                assertEquals("one\nlost\n", a.getLast().out("read"));
+                assertEquals("one\nlost\n", a.getLast().out("read --unacknowledged"));
+                assertContains("into the tail", a.getFirst().out("status"));
                 assertContains("is still connected", site.error(forget));
             }
             b.getFirst().out("retain --up-to 1GB --site " + addresses.get("a"));
@@ -286,7 +288,10 @@ final class LinkRunCommandTest {
             try (Threaded _ = start("b")) {
                 a.write(SAFE, "one");
             }
-            IntStream.range(0, 20).forEach(i -> a.write("write --lines", "order " + i));
+            IntStream.range(0, 20).forEach(i -> a.write(LOCAL, "order " + i));
+            try (JournalControl control = JournalControl.open(a.directory())) { // the retention needs a copy
+                control.peer("c").confirm(control.durable(), control.state().epoch().id(), 1);
+            }
             first.waitFor(() -> a.out("read").startsWith("order 15"));
             try (Threaded second = start("b")) {
                 second.waitFor(() -> b.out("status").contains("venation link restart"));
