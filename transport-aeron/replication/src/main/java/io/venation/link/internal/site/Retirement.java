@@ -1,6 +1,8 @@
 package io.venation.link.internal.site;
 
 import io.venation.frame.internal.PrintableText;
+import io.venation.hashing.Kernels;
+import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.SiteState;
@@ -10,6 +12,7 @@ import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.agrona.concurrent.SystemEpochClock;
 
 /** Removes a site that will not return from a journal, whose service can keep running. */
 public final class Retirement {
@@ -50,8 +53,22 @@ public final class Retirement {
             });
             entries.forEach(PeerStatus::remove);
             control.force();
-            control.update(state -> state.hasPeer &= !control.peers().isEmpty());
+            final SiteState left =
+                    control.update(state -> state.hasPeer &= !control.peers().isEmpty());
+            if (!left.hasPeer && left.countedSites() > 0 && left.isWritable()) {
+                dropRequirement(directory);
+            }
             return true;
+        }
+    }
+
+    /** Lets the watermark pass the frames for which the last writer has required other sites. An open writer still needs them. */
+    private static void dropRequirement(final Path directory) throws IOException {
+        if (!FrameJournal.hasWriter(directory)) {
+            try (FrameJournal journal =
+                    FrameJournal.open(directory, Kernels.select(), SystemEpochClock.INSTANCE, true)) {
+                journal.control().requireSites(0, false);
+            }
         }
     }
 

@@ -175,6 +175,20 @@ final class CommitTrackerTest {
     }
 
     @Test
+    void shouldRequireTheForgottenSiteOnlyForAnOpenWriter() throws IOException {
+        write(1);
+        writer.commit();
+        assertTrue(Retirement.forget(directory, "b"));
+        assertEquals(0, Watermark.of(control));
+        control.peer("c");
+        close();
+        assertTrue(Retirement.forget(directory, "c"));
+        try (JournalControl left = JournalControl.open(directory)) {
+            assertEquals(1, Watermark.of(left));
+        }
+    }
+
+    @Test
     void shouldNotLetAWeakerWriterRaiseTheWatermark() throws IOException {
         open(Acknowledgement.IN_SYNC);
         open(new Acknowledgement.Durable());

@@ -101,6 +101,14 @@ final class Audit {
                 .forEach(message -> message.needsCopy = false);
     }
 
+    /** After its last peer, an original without a writer requires no site. */
+    void afterForget(final Host host) {
+        final SiteState state = StoredState.read(host.disk);
+        if (state != null && state.isWritable() && !state.hasPeer && state.requiredSites == 0) {
+            host.holdings.reign.leastSiteCount = 0;
+        }
+    }
+
     private boolean lacksCopy(final Host host, final Message message) {
         return message.needsCopy
                 && message.reign.equals(host.holdings.reign)

@@ -76,6 +76,7 @@ final class Links {
             world.siteAudit.onForget(host);
             world.audit.onForget(host);
             Command.run(world, host, "forget " + other, process -> Retirement.forget(process.directory, other.name));
+            world.audit.afterForget(host);
         }
     }
 

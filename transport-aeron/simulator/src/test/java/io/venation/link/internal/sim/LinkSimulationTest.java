@@ -298,6 +298,28 @@ final class LinkSimulationTest {
                 .assertFound(20, "is below the watermark");
     }
 
+    @Test
+    void shouldFindWatermarkThatFollowsAWeakerWriter() throws ReflectiveOperationException {
+        final ClassDesc state = ClassDesc.of("io.venation.journal.internal.SiteState");
+        new PlantedBug(
+                        "io.venation.journal.internal.SiteState",
+                        "countedSites(",
+                        code -> code.aload(0)
+                                .getfield(state, "requiredSites", ConstantDescs.CD_int)
+                                .ireturn())
+                .assertFound(2, "but no copy has had it");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFindRetentionThatWaitsForNoCopy() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.journal.JournalControl",
+                        "deletable(",
+                        code -> code.loadConstant(Long.MAX_VALUE).lreturn())
+                .assertFound(19, "before a copy has it", LinkFault.RETENTION);
+    }
+
     /** Each method decides on one rule between sites, and gets a constant result. */
     @ParameterizedTest
     @Tag("slow")

@@ -59,7 +59,7 @@ public final class LinkForgetCommand extends StorageCommand {
                                 ? Json.of(new TreeMap<>(Map.of("site", site, "streams", streams)))
                                 : "forgot " + site + " in "
                                         + (streams.size() == 1 ? "1 stream" : streams.size() + " streams")
-                                        + ". Also remove it from --peer, and remove its key");
+                                        + ". Also remove its key and its --peer. A site that runs with a --peer waits for a copy");
         return VenationMain.EXIT_OK;
     }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 abstract sealed class StreamWriting permits ByteWriting, MessageWriting {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** During a switchover, the other site confirms the last frames after the writer has stopped. */
+    /** After a signal, and during a switchover, the other site confirms the last frames after the input has ended. */
     private static final long LAST_ACKNOWLEDGEMENTS_NS = TimeUnit.SECONDS.toNanos(3);
 
     final StorageCommand command;
@@ -152,6 +152,7 @@ abstract sealed class StreamWriting permits ByteWriting, MessageWriting {
                     throw new CommandFailure(writer.directory + ": the disk has failed: " + Failures.reason(failure));
                 }
                 if (!Signals.pause(0)) {
+                    writer.tracker.await(ticket, LAST_ACKNOWLEDGEMENTS_NS);
                     return;
                 }
                 writer.tracker.await(ticket, RETRY_NS);

@@ -262,10 +262,10 @@ final class LinkRunCommandTest {
             b.getFirst().out("retain --up-to 1GB --site " + addresses.get("a"));
             second.waitFor(() -> StatusJson.sum(b.getFirst().status(), Metric.LINK_CONNECTED) == 0);
             final long watermark = watermark(b.getFirst());
+            assertContains("knows the site", site.error("forget unknown"));
             assertContains("in 2 streams", site.out(forget));
             assertEquals(watermark, watermark(b.getFirst()));
             assertContains("waits for no site", b.getFirst().out("retain"));
-            assertContains("knows the site", site.error(forget));
             assertFalse(b.getFirst().out("status").contains(addresses.get("a")));
         }
     }
