@@ -73,7 +73,7 @@
     <field name="unreadDeleted" id="31" type="uint64" description="messages that the retention has deleted before a consumer had read them"/>
     <field name="otherDamage" id="32" type="uint64" description="1 + a damaged frame that waits for the repair of another segment; 0 if there is none"/>
     <field name="sourceWatermark" id="33" type="uint64" description="high watermark that the source has announced in the upper 48 bits, and a check of it and the epoch"/>
-    <field name="wantsWatermark" id="34" type="uint64" description="not 0 if a sink asks its source for each change of the high watermark"/>
+    <field name="reserved" id="34" type="uint64" description="any value"/>
         <field name="siteChanges" id="35" type="uint64" description="changes with the files site-0 and site-1"/>
         <field name="confirmations" id="36" type="uint64" description="changes with the position of any peer"/>
     <field name="expiredEnd" id="37" type="uint64" description="first message that has not expired in the upper 48 bits, and a check of it and the epoch"/>

@@ -20,8 +20,6 @@ public enum Gauge {
     UNREAD_DELETED(JournalControlEncoder.unreadDeletedEncodingOffset()),
     /** What the source of a copy has announced, with a check; see {@link Watermark}. */
     SOURCE_WATERMARK(JournalControlEncoder.sourceWatermarkEncodingOffset()),
-    /** Not 0 if a copy needs each change of the watermark at once. */
-    WANTS_WATERMARK(JournalControlEncoder.wantsWatermarkEncodingOffset()),
     /** Changes with the identity of this site, and with the provenance of its frames. */
     SITE_CHANGES(JournalControlEncoder.siteChangesEncodingOffset()),
     /** Changes with the position of any peer, so that a thread which is about to sleep misses none. */

@@ -147,6 +147,9 @@ final class TopicReaders implements AutoCloseable {
             final long generation = topic.control.generation();
             final Idle former = take(offset);
             reader = former == null ? LinkMessageReader.open(topic.directory, LIMITS) : former.reader;
+            if (former == null) { // the topic applies the watermark and the expiry itself
+                reader.readUnacknowledged().readExpired();
+            }
             reader.onGap(note -> topic.events.report(topic.name + ": " + note));
             if (offset >= 0 && (former == null || former.generation != generation || reader.next() != offset)) {
                 reader.seek(offset);
