@@ -26,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -106,6 +107,8 @@ public final class InspectCommand implements VenationCommand {
         console = Console.of(spec);
         if (file.equals(STANDARD_INPUT)) {
             inspect(console.in());
+        } else if (Files.isDirectory(Path.of(file))) {
+            throw new CommandFailure(file + ": is a directory. Give a file");
         } else {
             try (FileChannel channel = FileChannel.open(Path.of(file), StandardOpenOption.READ)) {
                 inspect(channel);

@@ -134,7 +134,7 @@ public final class LedgerCompareCommand implements Callable<Integer> {
         try {
             final InputStream input = new BufferedInputStream(Files.newInputStream(file));
             opened.add(input);
-            return Stream.generate(() -> line(input))
+            return Stream.generate(() -> line(file, input))
                     .takeWhile(Objects::nonNull)
                     .iterator();
         } catch (final IOException e) {
@@ -143,7 +143,7 @@ public final class LedgerCompareCommand implements Callable<Integer> {
     }
 
     /** Returns the next line, or null at the end. A longer line counts as several, because the file comes from another owner. */
-    private static String line(final InputStream input) {
+    private static String line(final Path file, final InputStream input) {
         final StringBuilder line = new StringBuilder();
         try {
             int next = input.read();
@@ -153,7 +153,7 @@ public final class LedgerCompareCommand implements Callable<Integer> {
             }
             return next < 0 && line.isEmpty() ? null : line.toString();
         } catch (final IOException e) {
-            throw new UncheckedIOException(e);
+            throw new CommandFailure(file + ": " + e.getMessage(), e);
         }
     }
 }
