@@ -304,7 +304,7 @@ public final class FramePublication implements AutoCloseable {
         }
         if (pool != null && !isSealed) {
             publishSealed();
-            pool.submit(batch, nextSequence);
+            pool.submit(batch, nextSequence, endPosition);
         } else {
             seal(batch);
             if (staging != null) {
@@ -364,6 +364,7 @@ public final class FramePublication implements AutoCloseable {
     /** Aborts the failed batch and all later ones, because their sequences would leave a gap. */
     private void abortFrom(final SealPool.SealTask failed) {
         nextSequence = failed.firstSequence;
+        endPosition = failed.earlierPosition;
         while (pool.count() > 0) {
             while (!pool.isOldestDone()) {
                 Thread.yield();

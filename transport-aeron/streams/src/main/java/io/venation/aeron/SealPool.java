@@ -31,6 +31,9 @@ final class SealPool implements AutoCloseable {
     static final class SealTask extends KernelTask {
         final FrameBatch batch = new FrameBatch();
         long firstSequence;
+        /** The end of the stream's data before this batch. */
+        long earlierPosition;
+
         private final FrameSealer sealer;
 
         SealTask(final FrameSealer sealer) {
@@ -52,11 +55,12 @@ final class SealPool implements AutoCloseable {
     }
 
     /** Takes over the frames of a batch and passes them to a worker. The ring must not be full. */
-    void submit(final FrameBatch batch, final long firstSequence) {
+    void submit(final FrameBatch batch, final long firstSequence, final long earlierPosition) {
         final SealTask task = tasks[(first + count) % tasks.length];
         task.reset();
         task.batch.takeFrom(batch);
         task.firstSequence = firstSequence;
+        task.earlierPosition = earlierPosition;
         count++;
         workers.submit(task);
     }

@@ -233,7 +233,8 @@ final class ArrivalTest {
                 .statusMessageTimeoutNs(TimeUnit.MILLISECONDS.toNanos(20))
                 .imageLivenessTimeoutNs(TimeUnit.SECONDS.toNanos(1))));
         final LatticePlane sender = launch(0);
-        final MessagePublication out = connect(sender, own(LatticePlane.connect(context(0).aeronDirectoryName(directory))));
+        final MessagePublication out = connect(
+                sender, own(LatticePlane.connect(context(0).isOpen(true).aeronDirectoryName(directory))));
         final AtomicInteger heartbeats = new AtomicInteger();
         line.relay((datagram, isToServer) -> {
             if (isToServer

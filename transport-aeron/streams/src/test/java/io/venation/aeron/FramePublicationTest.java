@@ -45,6 +45,7 @@ final class FramePublicationTest {
         stream = new TestStream(new PlaneContext()
                 .requiresContinuity(true)
                 .claimDeadlineNs(1_000)
+                .closeTimeoutNs(0)
                 .nanoClock(nanos::get));
     }
 

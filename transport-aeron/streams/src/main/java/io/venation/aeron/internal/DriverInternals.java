@@ -60,6 +60,9 @@ public final class DriverInternals {
             final var field = owner.getDeclaredField(name);
             return field.getType() == type ? UnsafeApi.objectFieldOffset(field) : -1;
         } catch (final NoSuchFieldException e) {
+            if (owner.getSuperclass() != null) { // Aeron pads its fields with superclasses
+                return offset(owner.getSuperclass(), name, type);
+            }
             LOGGER.debug("this version of Aeron has other fields", e);
             return -1;
         }
