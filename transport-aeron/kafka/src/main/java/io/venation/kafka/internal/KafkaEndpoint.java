@@ -42,11 +42,6 @@ public final class KafkaEndpoint implements AutoCloseable {
     /** Can wait for the disk. */
     private final Thread keeper = thread("keep", Loops.lasting(this::keep));
 
-    /** Starts to listen. */
-    public KafkaEndpoint(final KafkaOptions options) throws IOException {
-        this(options, false);
-    }
-
     /** Starts to listen. An open site without logins serves all users of this machine. */
     public KafkaEndpoint(final KafkaOptions options, final boolean isOpen) throws IOException {
         this(options, isOpen, CONNECTION_LIMIT, Groups.DELAY_NS);
