@@ -76,6 +76,7 @@ public final class LatticePlane implements AutoCloseable {
         closeHandlerId = ownsClient() ? Aeron.NULL_VALUE : AeronClients.delayUnmapping(aeron);
         metrics = new Metrics(List.of(new CounterMetrics(aeron), messageTotals));
         if (driver != null) {
+            policy.applyTo(aeron);
             driver.gate.enter();
         }
         client = new PlaneClient(
@@ -287,6 +288,7 @@ public final class LatticePlane implements AutoCloseable {
             throw new AeronException("the plane is closed");
         }
         policy.check(channel);
+        policy.checkDriver(aeron, channel);
     }
 
     private SealPool sealPool(final ExclusivePublication publication) {

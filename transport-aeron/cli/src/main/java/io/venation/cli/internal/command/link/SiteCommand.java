@@ -88,7 +88,8 @@ abstract class SiteCommand extends StorageCommand {
         plan(plan);
         final String activity = activity(plan);
         Signals.defer();
-        try (EmbeddedDriver driver = EmbeddedDriver.launch(lineOptions(), EmbeddedDriver.LOCAL_SILENCE_NS);
+        try (EmbeddedDriver driver =
+                        network.admitUsers(EmbeddedDriver.launch(lineOptions(), EmbeddedDriver.LOCAL_SILENCE_NS));
                 PageServer page = openPage(plan, new CounterMetrics(driver.aeron()));
                 Site site = start(plan, driver, page);
                 KafkaEndpoint _ = kafkaEndpoint()) {
