@@ -529,6 +529,9 @@ public final class VenationNode implements AutoCloseable {
      * @return one line for the user, or null.
      */
     public String failure() {
+        if (failure == null && ledger != null) {
+            failure = ledger.driverFailure();
+        }
         if (failure == null && hasNewKey()) {
             failure = directory.path() + FirstStart.NEW_KEY + (context.usesStore ? " --store --dir NEW_DIR" : "");
         }

@@ -427,6 +427,11 @@ public final class HostedLedger implements Ledger, AutoCloseable {
         }
     }
 
+    /** Returns why the media driver can no longer work, or null. */
+    public String driverFailure() {
+        return shared.driver().failure();
+    }
+
     /** Returns the receiver of messages from other nodes. */
     public LedgerMessages messages() {
         return messages;
