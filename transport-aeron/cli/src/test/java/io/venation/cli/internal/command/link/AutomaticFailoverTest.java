@@ -29,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
@@ -257,13 +258,17 @@ final class AutomaticFailoverTest {
             try (Forked b = start("b", " --min-in-sync 2 --arbiter " + etcd.url())) {
                 b.waitFor(() -> arbiter(etcd.url()).out().contains("orders: 2 sites"));
             }
-            Turns.until(() ->
-                    log.role().isOriginal() && at("a/orders").out("status").contains("has 1 of the 2 sites"));
+            Turns.until(() -> log.role().isOriginal());
+            final CompletableFuture<?> unconfirmed = log.append(new byte[2]);
+            Turns.until(() -> at("a/orders").out("status").contains("has 1 of the 2 sites"));
             final ExecutionException refusal = assertThrows(ExecutionException.class, log.append(new byte[1])::get);
             assertInstanceOf(NotStoredException.class, refusal.getCause());
             assertContains("only 1 of the 2 required sites", refusal.getMessage());
+            try (Forked _ = start("b", " --min-in-sync 2 --arbiter " + etcd.url())) {
+                unconfirmed.get();
+            }
         }
-        assertEquals("one\n", at("a/orders").out("read"));
+        assertEquals(2, at("a/orders").out("read --json").lines().count());
     }
 
     @Test
