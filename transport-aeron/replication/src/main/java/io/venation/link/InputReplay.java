@@ -135,7 +135,9 @@ public final class InputReplay implements AutoCloseable {
     /** Reads the first frame that has reached a position. The steps of the search grow, because it is usually the next frame. */
     private void load(final long position) throws IOException {
         if (reader == null) {
-            reader = LinkMessageReader.open(directory, limits).readUnacknowledged();
+            reader = LinkMessageReader.open(directory, limits)
+                    .readUnacknowledged()
+                    .readExpired();
             reader.onGap(_ -> {});
             search = new MessageSearch(directory, reader.control(), Kernels.select());
         }
