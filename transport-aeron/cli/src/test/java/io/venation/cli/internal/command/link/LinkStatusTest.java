@@ -162,7 +162,7 @@ final class LinkStatusTest {
         assertEquals(1, run.exitCode());
         assertContains("no acknowledgement for 200 ms", run.err());
         assertContains("from 0 to 0 are written, but not acknowledged", run.err());
-        assertEquals("a\n", site.out("read"));
+        assertEquals("a\n", site.out("read --unacknowledged"));
     }
 
     @ParameterizedTest
