@@ -2,10 +2,12 @@ package io.venation.link.internal.read;
 
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.link.internal.peer.OwnSite;
 import java.nio.file.Path;
+import java.util.UUID;
 
 /**
  * Decides where a reader stops: at the {@link Watermark}, unless it asks for all stored frames. A copy that no link has given an id
@@ -16,18 +18,35 @@ import java.nio.file.Path;
 public final class ReadLimit {
     private final JournalControl control;
     private final boolean hadId;
+    private final UUID openedEpochId;
+
+    /** What a copy had confirmed to a release before 0.2.0, or 0. Such a confirmation names no epoch, so the watermark ignores it. */
+    private final long earlyEnd;
+
     private boolean readsUnacknowledged;
     private boolean readsOnlyDurable;
 
     ReadLimit(final Path directory, final JournalControl control) {
         this.control = control;
         hadId = OwnSite.exists(directory);
+        openedEpochId = control.state().epoch().id();
+        earlyEnd = hadId
+                ? 0
+                : control.peers().stream()
+                        .filter(peer -> !peer.hasEpoch())
+                        .mapToLong(PeerStatus::durable)
+                        .max()
+                        .orElse(0);
     }
 
     /** Returns the sequence after the frames that the reader may deliver. */
     public long end() {
         final long stored = storedEnd(); // first, because a new copy gets its id before its frames
-        return stopsAtWatermark() ? Math.min(stored, Watermark.of(control)) : stored;
+        if (!stopsAtWatermark()) {
+            return stored;
+        }
+        final long early = earlyEnd > 0 && control.state().epoch().id().equals(openedEpochId) ? earlyEnd : 0;
+        return Math.min(stored, Math.max(early, Watermark.of(control)));
     }
 
     private boolean stopsAtWatermark() {
