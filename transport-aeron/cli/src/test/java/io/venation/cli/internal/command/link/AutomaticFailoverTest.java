@@ -13,7 +13,6 @@ import io.venation.cli.Forked;
 import io.venation.host.Polling;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.SiteState;
-import io.venation.link.Acknowledgement;
 import io.venation.link.Failover;
 import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.ArbiterRecord;
@@ -27,9 +26,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
@@ -247,28 +246,28 @@ final class AutomaticFailoverTest {
     void shouldRefuseAnAppendBelowTheMinimum() throws Exception {
         at("a/orders").write("write --lines", "one");
         try (Etcd etcd = new Etcd(folder.resolve("etcd"), false);
-                Site site = Site.builder(folder.resolve("a"))
-                        .withoutKeys("a")
-                        .peer(addresses.get("b"))
-                        .listen(addresses.get("a"))
-                        .acknowledge(Acknowledgement.IN_SYNC)
-                        .failover(Failover.of(URI.create(etcd.url()), null).withMinInSync(2))
-                        .start()) {
-            final Log log = site.log("orders");
-            try (Forked b = start("b", " --min-in-sync 2 --arbiter " + etcd.url())) {
-                b.waitFor(() -> arbiter(etcd.url()).out().contains("orders: 2 sites"));
-            }
-            Turns.until(() -> log.role().isOriginal());
-            final CompletableFuture<?> unconfirmed = log.append(new byte[2]);
-            Turns.until(() -> at("a/orders").out("status").contains("has 1 of the 2 sites"));
-            final ExecutionException refusal = assertThrows(ExecutionException.class, log.append(new byte[1])::get);
-            assertInstanceOf(NotStoredException.class, refusal.getCause());
-            assertContains("only 1 of the 2 required sites", refusal.getMessage());
-            try (Forked _ = start("b", " --min-in-sync 2 --arbiter " + etcd.url())) {
-                unconfirmed.get();
+                Forked b = start("b", " --min-in-sync 2 --arbiter " + etcd.url())) {
+            b.waitFor(() -> b.err().contains("until interrupted"));
+            try (Site site = Site.builder(folder.resolve("a"))
+                    .withoutKeys("a")
+                    .peer(addresses.get("b"))
+                    .listen(addresses.get("a"))
+                    .failover(Failover.of(URI.create(etcd.url()), null).withMinInSync(2))
+                    .timeout(Duration.ofSeconds(2))
+                    .start()) {
+                final Log log = site.log("orders");
+                b.waitFor(() ->
+                        log.role().isOriginal() && arbiter(etcd.url()).out().contains("orders: 2 sites"));
+                b.process().destroyForcibly().waitFor();
+                assertThrows(ExecutionException.class, log.append(new byte[2])::get); // the lost copy misses it
+                Turns.until(() -> at("a/orders").out("status").contains("has 1 of the 2 sites"));
+                final ExecutionException refusal = assertThrows(ExecutionException.class, log.append(new byte[1])::get);
+                assertInstanceOf(NotStoredException.class, refusal.getCause());
+                assertContains("only 1 of the 2 required sites", refusal.getMessage());
             }
         }
-        assertEquals(2, at("a/orders").out("read --json").lines().count());
+        assertEquals(
+                2, at("a/orders").out("read --json --unacknowledged").lines().count());
     }
 
     @Test
