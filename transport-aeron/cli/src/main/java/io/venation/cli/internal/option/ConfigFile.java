@@ -51,15 +51,11 @@ public final class ConfigFile {
             "receive-port",
             "restart",
             "tcp");
-    /** The commands that must not skip a shared key, because their users would rely on its protection, with the remedy. */
-    private static final Map<String, String> MISLEADING_KEYS = Map.of(
-            "link source: acknowledge", "each writer chooses its own level. Give it to `link write`",
-            "link sink: acknowledge", "each writer chooses its own level. Give it to `link write`",
-            "receive: keep", "it deletes nothing. Give it only to the commands of a link",
-            "snapshot sync: keep", "it deletes nothing by age or size. Give it only to the commands of a link");
+    /** These commands must not skip {@code acknowledge}, because their users would rely on its protection. */
+    private static final Set<String> SITE_HALVES = Set.of("source", "sink");
 
     /** The command line adds to the entries with these keys. It replaces all others. */
-    private static final Set<String> ADDING_KEYS = Set.of("exclude", "exclude-from", "keep", "peer");
+    private static final Set<String> ADDING_KEYS = Set.of("exclude", "exclude-from", "peer");
 
     @Option(
             names = NAME,
@@ -145,7 +141,11 @@ public final class ConfigFile {
             final String entry = key + " in line " + setting.line().number();
             try {
                 if (option == null && SHARED_KEYS.contains(key)) {
-                    requireHarmless(command, key);
+                    if (key.equals("acknowledge")
+                            && SITE_HALVES.contains(command.getCommandName())) {
+                        throw new IllegalArgumentException(key
+                                + ": has no effect on a site, because each writer chooses its own level. Give it to `link write`");
+                    }
                     skipped.add(entry + " (for other commands)");
                 } else if (setting.line().number() < lastLine && (option == null || !option.isMultiValue())) {
                     if (key.equals("acknowledge")) {
@@ -154,6 +154,9 @@ public final class ConfigFile {
                     skipped.add(entry + " (replaced by line " + lastLine + ")");
                 } else if (PROPERTIES.contains(key)) {
                     setProperty(key, setting.value(false));
+                } else if (indexOf(args, "--" + key) >= 0 && !ADDING_KEYS.contains(key)) {
+                    argument(main, command, option, setting)
+                            .ifPresent(_ -> skipped.add(entry + " (replaced by the command line)"));
                 } else {
                     argument(main, command, option, setting).ifPresent(options::add);
                 }
@@ -167,19 +170,7 @@ public final class ConfigFile {
         if (!skipped.isEmpty()) {
             onNote.accept(file + ": not used: " + String.join(", ", skipped));
         }
-        options.removeIf(option -> {
-            final String name = option.split("=", 2)[0];
-            return indexOf(args, name) >= 0 && !ADDING_KEYS.contains(name.substring(2));
-        });
         return options;
-    }
-
-    private static void requireHarmless(final CommandLine command, final String key) {
-        final String name = command.getCommandSpec().qualifiedName(" ").replaceFirst("\\S+ ", "");
-        final String reason = MISLEADING_KEYS.get(name + ": " + key);
-        if (reason != null) {
-            throw new IllegalArgumentException(key + ": has no effect on `" + name + "`, because " + reason);
-        }
     }
 
     /** Returns the checked argument for an entry; none for a flag that is off. */

@@ -113,8 +113,6 @@ final class ConfigFileTest {
 
     @ParameterizedTest
     @CsvSource({
-        "receive, keep=7d, has no effect on `receive`",
-        "snapshot sync, keep=7d, has no effect on `snapshot sync`",
         "link source, acknowledge=in-sync, Give it to `link write`",
         "link sink, acknowledge=in-sync, Give it to `link write`",
         "link write, acknowledge=in-sync acknowledge=written, is repeated in line 2"

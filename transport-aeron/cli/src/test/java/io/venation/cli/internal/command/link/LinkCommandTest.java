@@ -152,8 +152,7 @@ final class LinkCommandTest {
     @CsvSource({
         "30m, 1GB, 30min",
         "7d, 30M, 30MB",
-        "7d, 8d, is a second age",
-        "1GB, 2GB, is a second size",
+        "7d, 8d, ",
         "30min, 30MB, ",
         "1h30m, 90min, "
     })
@@ -163,6 +162,7 @@ final class LinkCommandTest {
         final CommandRun run = link("write", journal(), "--config", config.toString(), "--keep", typed);
         if (problem == null) {
             assertEquals(0, run.exitCode(), run::toString);
+            assertTrue(run.err().contains("keep in line 1 (replaced by the command line)"), run::toString);
         } else {
             assertFails(2, problem, run);
         }
@@ -171,6 +171,7 @@ final class LinkCommandTest {
     @Test
     void shouldRefuseASecondAgeAndAnAmbiguousHold() throws Exception {
         assertFails(2, "is a second age", link("write", journal(), "--keep", "7d", "--keep", "1GB", "--keep", "8d"));
+        assertFails(2, "is a second size", link("write", journal(), "--keep", "1GB", "--keep", "2GB"));
         assertFails(2, "Write 30MB", link("retain", journal(), "--site", "b", "--up-to", "30m"));
     }
 
@@ -236,7 +237,7 @@ final class LinkCommandTest {
             assertFails(2, "noise: no such option", run);
             assertTrue(run.err().contains("venation.line.term=5242880: must be a power of two"), run::toString);
             assertTrue(run.err().contains("venation.receive.memory.limit=much: must be a size"), run::toString);
-            assertEquals(words.matches("(receive|snapshot sync) .*"), run.err().contains("keep"), run::toString);
+            assertFalse(run.err().contains("keep"), run::toString);
             assertEquals(
                     words.matches("(link source|send|store serve) .*"),
                     run.err().contains("fast"),
