@@ -114,7 +114,7 @@ final class StoredMessagesTest {
         assertEquals("60\n", folder.output("link write ./b/orders --last-position"));
         link("b", "a", "./a/orders");
 
-        write("./b/orders --acknowledge replicated=1", "60 repeated\n70 oil\n80 " + LONG + "\n");
+        write("./b/orders --acknowledge replicated=1", "60 salt\n70 oil\n80 " + LONG + "\n");
 
         final String added = "oil\n" + LONG + "\n";
         assertEquals(ALL + added, folder.output("link read ./a/orders"));
@@ -159,13 +159,13 @@ final class StoredMessagesTest {
         final CommandRun refused = CommandRun.withInput(
                 "70 early\n".getBytes(UTF_8), folder.words("link write ./a/orders --lines --positions"));
         assertEquals(1, refused.exitCode(), refused::toString);
-        write("./b/orders", "70 lost again\n");
+        write("./b/orders --acknowledge durable", "70 lost again\n");
 
         try (StoredSites sites = new StoredSites(folder)) {
             sites.run("a", "./a/orders");
             folder.output("link promote ./a/orders --force");
         }
-        write("./a/orders", "70 oil\n");
+        write("./a/orders --acknowledge durable", "70 oil\n");
         link("a", "b", "./b/orders --rewind");
 
         folder.await("link read ./b/orders", (ALL + "oil\n")::equals);

@@ -59,6 +59,8 @@ final class MonitoringTest {
             Map.entry("VenationLinkNotScrubbed", List.of("venation_link_scrub_age_seconds", "700000+60x30")),
             Map.entry("VenationLinkGapRecorded", List.of("venation_link_gaps", "0+0x25 1+0x4")),
             Map.entry("VenationLinkGapNoted", List.of("venation_link_gap_notes", "0+0x25 1+0x4")),
+            Map.entry("VenationLinkHasTail", List.of("venation_link_tails", "1+0x30")),
+            Map.entry("VenationLinkCredentials", List.of("venation_link_credential_warnings", "1+0x30")),
             Map.entry("VenationLinkSitesDisagree", List.of("venation_link_peer_alert", "1+0x30")),
             Map.entry("VenationLinkRoleUnsettled", List.of("role=\"superseded\"", "1+0x30")),
             Map.entry("VenationLinkSiteInOldEpoch", List.of("venation_link_peer_in_epoch", "0+0x30")),
@@ -318,7 +320,7 @@ final class MonitoringTest {
     @Test
     void shouldShowTheLagOfASinkThatIsGone() throws Exception {
         SERVERS.get("sink").interrupt();
-        run("x".repeat(20_000), "link", "write", path("a"));
+        run("x".repeat(20_000), "link", "write", path("a"), "--acknowledge", "durable");
         SERVERS.get("source")
                 .waitFor(() -> get(page("source"), "/metrics").matches("(?s).*_connected\\{\\S+} 0.0\n.*"));
         assertLines(

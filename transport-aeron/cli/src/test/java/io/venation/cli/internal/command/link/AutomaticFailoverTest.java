@@ -112,7 +112,7 @@ final class AutomaticFailoverTest {
                 write("a", "one");
                 a.process().destroyForcibly().waitFor();
             }
-            at("a/orders").write("write --lines", "unreplicated");
+            at("a/orders").write("write --lines --acknowledge durable", "unreplicated");
             b.waitFor(() -> leads("b", 1));
             write("b", "two");
             assertContains("only this site is in sync", at("b/orders").out("status"));
@@ -225,7 +225,7 @@ final class AutomaticFailoverTest {
                     createStreams(a, b);
                     b.process().destroyForcibly().waitFor();
                 }
-                at("a/orders").write("write --lines", "one");
+                at("a/orders").write("write --lines --acknowledge durable", "one");
                 a.waitFor(() -> at("a/orders").out("status").contains("has 1 of the 2 sites"));
                 assertContains("orders: 2 sites", arbiter(etcd.url()).out());
                 try (Forked b = start("b", options)) {
