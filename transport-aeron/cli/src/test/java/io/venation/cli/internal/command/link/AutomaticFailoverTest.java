@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.aeron.FreePort;
+import io.venation.aeron.LatticePlane;
+import io.venation.aeron.PlaneContext;
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
 import io.venation.host.Polling;
@@ -246,9 +248,11 @@ final class AutomaticFailoverTest {
     void shouldRefuseAnAppendBelowTheMinimum() throws Exception {
         at("a/orders").write("write --lines", "one");
         try (Etcd etcd = new Etcd(folder.resolve("etcd"), false);
+                LatticePlane plane = LatticePlane.launch(new PlaneContext().closeTimeoutNs(0));
                 Forked b = start("b", " --min-in-sync 2 --arbiter " + etcd.url())) {
             b.waitFor(() -> b.err().contains("until interrupted"));
             try (Site site = Site.builder(folder.resolve("a"))
+                    .plane(plane)
                     .withoutKeys("a")
                     .peer(addresses.get("b"))
                     .listen(addresses.get("a"))
