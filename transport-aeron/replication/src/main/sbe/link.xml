@@ -72,7 +72,6 @@
     <field name="next" id="1" type="uint64" description="all frames before this sequence are on disk"/>
     <field name="chainHead" id="2" type="Digest" description="head of the sink's receipt chain before it"/>
     <field name="timeNs" id="3" type="int64" description="time of the last Beat, 0 if it is already answered"/>
-    <field name="wantsWatermark" id="4" type="BooleanType" description="asks for a Beat after each change of the watermark"/>
   </sbe:message>
   <sbe:message name="RepairRequest" id="5" description="either end: requests a frame that is damaged in its journal">
     <field name="sequence" id="1" type="uint64"/>

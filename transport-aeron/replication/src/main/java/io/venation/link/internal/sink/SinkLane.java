@@ -571,11 +571,7 @@ final class SinkLane extends Lane {
     private void report() {
         final long next = journal().control().copyDurable(digest);
         if (next >= 0) { // otherwise a force is changing the position
-            begin(durable)
-                    .next(next)
-                    .putChainHead(digest, 0, digest.length)
-                    .timeNs(beatTimeNs)
-                    .wantsWatermark(LinkProtocol.flag(false));
+            begin(durable).next(next).putChainHead(digest, 0, digest.length).timeNs(beatTimeNs);
             send();
             reportedNext = next;
             beatTimeNs = 0;
