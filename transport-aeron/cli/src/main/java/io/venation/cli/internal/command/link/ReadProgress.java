@@ -93,17 +93,24 @@ final class ReadProgress implements AutoCloseable {
         position = delivered;
     }
 
-    /** Waits until the next program has read all output, and commits. A signal shortens the wait. Returns false if output remains. */
+    /**
+     * Waits until the next program has read all output, and commits. A signal shortens the wait. So does a pause of that program if there is no
+     * consumer, because a program can wait for this process before it reads. Returns false if a signal has left output unread.
+     */
     boolean drain() throws IOException {
         final long startNs = System.nanoTime();
         long runningNs = startNs;
+        long unreadCount = Long.MAX_VALUE;
         for (output.update(); output.unreadCount() > 0; output.update()) {
             if (output.hasEnded()) {
                 reportEnd();
                 throw OutputQueue.brokenPipe();
             }
             final long nowNs = System.nanoTime();
-            runningNs = Signals.isRequested() ? runningNs : nowNs;
+            if (!Signals.isRequested() && (consumer != null || output.unreadCount() < unreadCount)) {
+                runningNs = nowNs;
+            }
+            unreadCount = output.unreadCount();
             if (nowNs - runningNs >= TimeUnit.MILLISECONDS.toNanos(BLOCKED_OUTPUT_MS)) {
                 break;
             }
@@ -113,7 +120,7 @@ final class ReadProgress implements AutoCloseable {
             LockSupport.parkNanos(Math.clamp((nowNs - startNs) / 4, SHORTEST_PAUSE_NS, LONGEST_PAUSE_NS));
         }
         commit();
-        return output.unreadCount() == 0;
+        return output.unreadCount() == 0 || !Signals.isRequested();
     }
 
     private void reportEnd() {
@@ -125,7 +132,14 @@ final class ReadProgress implements AutoCloseable {
 
     /** Tells where to continue, after {@link #drain}. */
     void finish() {
-        report(output.unreadCount() == 0 ? "stopped" : "stopped before the next program had read all output");
+        if (output.unreadCount() == 0) {
+            report("stopped");
+        } else if (Signals.isRequested()) {
+            report("stopped before the next program had read all output");
+        } else {
+            console.error("stopped, and the next program has yet to read the " + reading.unit() + "s from " + position
+                    + " on" + continuation(null, reading, reading.next()));
+        }
     }
 
     private void report(final String event) {

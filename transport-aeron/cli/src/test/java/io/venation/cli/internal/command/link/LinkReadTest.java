@@ -66,6 +66,19 @@ final class LinkReadTest {
 
     @Test
     @Tag("slow")
+    void shouldEndBeforeACallerThatReadsAfterTheExit(@TempDir final Path folder) throws Exception {
+        run("write --lines", "a\nb\n");
+        final String script = "mkfifo \"$0\"; exec 3<>\"$0\"; \"$@\" >&3 && head -n 2 <&3";
+        final List<String> shell = List.of("bash", "-c", script, folder.resolve("pipe").toString());
+        try (Forked read = Forked.start(shell, Map.of(), words("read"))) {
+            final CommandRun run = read.outcome();
+            assertEquals("a\nb\n", run.out(), run::toString);
+            assertTrue(run.err().contains("read the messages from 0 on. Continue with --from 2"), run::toString);
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void shouldCountOnlyWhatHasLeftThePipe() throws Exception {
         run("write --lines", "a\nb\nc\n");
         final CommandRun plain = readOneLine("read");
