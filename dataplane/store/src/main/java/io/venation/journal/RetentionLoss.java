@@ -49,12 +49,14 @@ record RetentionLoss(NavigableMap<String, Long> sites, NavigableMap<String, Long
 
     /** Returns the first frame that a site of the hold needs. */
     static long heldFrame(final JournalControl control) {
-        return lowest(sitePositions(control, control.first()), control.state().hold.sites());
+        return lowest(
+                sitePositions(control, control.first()), control.state().hold.sites());
     }
 
     /** Returns the first message that a consumer of the hold needs. */
     static long heldMessage(final Path directory, final JournalControl control) throws IOException {
-        return lowest(consumerPositions(directory, control), control.state().hold.consumers());
+        return lowest(
+                consumerPositions(directory, control), control.state().hold.consumers());
     }
 
     private static long lowest(final Map<String, Long> positions, final List<String> names) {

@@ -107,7 +107,8 @@ public final class VenationMain extends CommandGroup {
     public static void main(final String[] args) {
         LOGGING.forEach(System.getProperties()::putIfAbsent);
         final Console console = Console.ofProcess();
-        final List<String> problems = KnownProperties.problems(System.getProperties().stringPropertyNames());
+        final List<String> problems =
+                KnownProperties.problems(System.getProperties().stringPropertyNames());
         problems.forEach(console::error);
         System.exit(problems.isEmpty() ? run(args, console) : EXIT_USAGE);
     }

@@ -143,7 +143,13 @@ final class ConsoleDocumentsTest {
             assertEquals(
                     0,
                     CommandRun.withInput(
-                                    "order 3\n".getBytes(StandardCharsets.UTF_8), "link", "write", directory, "--lines", "--acknowledge", "durable")
+                                    "order 3\n".getBytes(StandardCharsets.UTF_8),
+                                    "link",
+                                    "write",
+                                    directory,
+                                    "--lines",
+                                    "--acknowledge",
+                                    "durable")
                             .exitCode());
             assertEquals(2, runSession(document, 1));
             assertEquals(3, runSession(document, 2));

@@ -155,7 +155,9 @@ class CopiedModesTest {
         assumeTrue("root".equals(System.getProperty("user.name")));
         inStore("snapshot", "create", "all", source);
         final Path target = Files.setAttribute(directory(work.resolve("volume"), 0777), "unix:uid", 1234);
-        final String[] get = {"store", "get", "all", target.toString(), "--keep-modes", "--store=" + work.resolve("store")};
+        final String[] get = {
+            "store", "get", "all", target.toString(), "--keep-modes", "--store=" + work.resolve("store")
+        };
         final CommandRun run = Forked.run(List.of("setpriv", "--bounding-set", "-fowner"), Map.of(), get);
 
         assertEquals(0, run.exitCode(), run::toString);

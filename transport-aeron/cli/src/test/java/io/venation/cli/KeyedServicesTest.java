@@ -141,9 +141,14 @@ final class KeyedServicesTest {
         try (Threaded source = source();
                 Threaded sink = client.serve("link", "sink", "site-a", path("copy"))) {
             assertEquals(0, CommandRun.withInput(lines, write).exitCode());
-            sink.waitFor(() -> CommandRun.of("link", "prove", path("copy"), "1", "--disclose").exitCode() == 0);
+            sink.waitFor(() -> CommandRun.of("link", "prove", path("copy"), "1", "--disclose")
+                            .exitCode()
+                    == 0);
             final CommandRun inspected = CommandRun.withInput(
-                    CommandRun.of("link", "prove", path("copy"), "1", "--disclose").outBytes(), "inspect", "-");
+                    CommandRun.of("link", "prove", path("copy"), "1", "--disclose")
+                            .outBytes(),
+                    "inspect",
+                    "-");
             assertTrue(inspected.out().matches("(?s)message 1 of stream \\S+: 2 bytes.*"), inspected::toString);
 
             try (JournalControl control = JournalControl.open(folder.resolve("orders"))) {

@@ -55,14 +55,16 @@ final class OtherAccountTest {
     @Test
     void shouldShowAnotherUserOnlyTheHealthOfASite() throws Exception {
         final String journal = folder.resolve("orders").toString();
-        try (Threaded _ = Threaded.start("link", "run", journal, "--create", "--listen", address, "--page=" + pagePort)) {
+        try (Threaded _ =
+                Threaded.start("link", "run", journal, "--create", "--listen", address, "--page=" + pagePort)) {
             final String status = request("/status");
             assertTrue(status.startsWith("HTTP/1.1 403") && status.contains("--page-open"), status);
             assertTrue(request("/live").startsWith("HTTP/1.1 200"));
 
             final String copy = folder.resolve("copy").toString();
             try (Forked sink = Forked.start(AS_OTHER_USER, Map.of(), "link", "sink", address, copy, "--page=0")) {
-                sink.waitFor(() -> sink.err().contains("belongs to user 0, not to user 54321. Give --keys DIR or --open"));
+                sink.waitFor(
+                        () -> sink.err().contains("belongs to user 0, not to user 54321. Give --keys DIR or --open"));
             }
         }
     }

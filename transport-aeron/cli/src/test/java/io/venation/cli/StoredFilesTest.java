@@ -110,7 +110,8 @@ final class StoredFilesTest {
 
         folder.output("store verify --store ./modes");
         for (final String name : List.of("complete", "incomplete")) {
-            final CommandRun run = folder.run("snapshot restore " + name + " ./" + name + " --keep-modes --store ./modes");
+            final CommandRun run =
+                    folder.run("snapshot restore " + name + " ./" + name + " --keep-modes --store ./modes");
             assertEquals(name.equals("complete") ? 0 : 3, run.exitCode(), run::toString);
             assertEquals("hello", Files.readString(path.resolve(name + "/partial/hello.txt")));
             assertEquals("751", mode(name));

@@ -113,7 +113,8 @@ final class StoredSitesTest {
 
         Files.write(
                 path.resolve("new.proof"),
-                folder.run("link prove --disclose ./a/orders " + recorded.get("number")).outBytes());
+                folder.run("link prove --disclose ./a/orders " + recorded.get("number"))
+                        .outBytes());
 
         final Map<String, Object> proven = JSON.std.mapFrom(folder.output("inspect ./new.proof --json"));
         for (final String field : List.of("stream", "number", "time_ms", "data")) {

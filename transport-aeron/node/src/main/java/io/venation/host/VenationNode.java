@@ -574,8 +574,9 @@ public final class VenationNode implements AutoCloseable {
         }
         return ledgers()
                 .filter(each -> losesMajority(each.history().latest(), node))
-                .map(each -> "without this node, too few members of a named ledger would remain. Replace the node first:"
-                        + " venation ledger members NODE…" + each.arguments() + force)
+                .map(each ->
+                        "without this node, too few members of a named ledger would remain. Replace the node first:"
+                                + " venation ledger members NODE…" + each.arguments() + force)
                 .findFirst()
                 .orElse(null);
     }

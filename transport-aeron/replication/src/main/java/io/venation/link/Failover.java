@@ -58,7 +58,8 @@ public record Failover(
         }
         final boolean hasPem = files.issuers() != null || files.certificate() != null;
         if ((tls != null && hasPem) || (user != null && files.login() != null)) {
-            throw new IllegalArgumentException("the arbiter has both a value and a file for TLS or the login. Give one");
+            throw new IllegalArgumentException(
+                    "the arbiter has both a value and a file for TLS or the login. Give one");
         }
         if (hasPem && members.stream().noneMatch(url -> url.getScheme().equals("https"))) {
             throw new IllegalArgumentException("arbiter=" + members.getFirst() + ": certificates need https");

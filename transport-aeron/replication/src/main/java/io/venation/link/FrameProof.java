@@ -98,7 +98,9 @@ public record FrameProof(UUID streamId, long sequence, Digest digest, byte[] pay
                 throw disclosure(
                         directory,
                         "the proof of frame " + sequence + " would disclose "
-                                + (count > 1 ? count + " messages" : "a part of a block, which can have many messages"));
+                                + (count > 1
+                                        ? count + " messages"
+                                        : "a part of a block, which can have many messages"));
             }
             return proof;
         }
@@ -111,7 +113,8 @@ public record FrameProof(UUID streamId, long sequence, Digest digest, byte[] pay
     }
 
     static StoreException disclosure(final Path directory, final String problem) {
-        return new StoreException(directory, problem + ". To allow that, add --disclose, or call makeDisclosing in Java");
+        return new StoreException(
+                directory, problem + ". To allow that, add --disclose, or call makeDisclosing in Java");
     }
 
     /** Makes a proof of each frame from {@code from} to {@code last}. The proofs of one segment have the same heads. */

@@ -113,9 +113,8 @@ public final class InputReplay implements AutoCloseable {
         final long room = after.position() - position;
         for (int index = candidates.length() - 1; index >= 0; index = candidates.previousSetBit(index - 1)) {
             final int laterCount = count() - 1 - index;
-            final boolean fits =
-                    (laterCount == 0 ? room == 0 : laterCount > 0 && laterCount <= room)
-                            && before.position() + index < position;
+            final boolean fits = (laterCount == 0 ? room == 0 : laterCount > 0 && laterCount <= room)
+                    && before.position() + index < position;
             candidates.clear(index);
             if (fits && equalsInput(index)) {
                 candidates.set(index + 1);

@@ -161,9 +161,10 @@ public record StreamStatus(
             }
             final List<Path> tails = SavedTail.list(directory);
             if (state.refillEnd == 0) { // an unfinished gap still needs its tail
-                tails.forEach(tail -> warnings.add("a rewind has moved messages out of the stream, into the tail " + tail
-                        + ". Write again what you need, and then delete that directory. To see them: venation link read "
-                        + tail));
+                tails.forEach(
+                        tail -> warnings.add("a rewind has moved messages out of the stream, into the tail " + tail
+                                + ". Write again what you need, and then delete that directory. To see them: venation link read "
+                                + tail));
             }
             if (isDiskFull(directory)) {
                 warnings.add("the disk is full, so this site can store no further messages. Free space");
@@ -220,7 +221,8 @@ public record StreamStatus(
 
     /** Returns the advice for an original whose peers are absent. */
     public static String remedyWithoutPeer(final Path directory) {
-        return "If no peer has taken the stream over, you can continue on one disk until one is back: venation link promote --force --alone " + directory
+        return "If no peer has taken the stream over, you can continue on one disk until one is back: venation link promote --force --alone "
+                + directory
                 + ". If a peer is gone for good, remove its --peer, and run: venation link forget " + directory
                 + " SITE";
     }

@@ -92,7 +92,8 @@ final class InboundPreview implements InboundContent {
         final byte[] path = EntryFields.path(message.pathLength(), message::getPath);
         final FileTime modified =
                 path.length == 0 ? null : EntryFields.modified(message.modifiedSeconds(), message.modifiedNanos());
-        if (target.hasOtherDirectory(path, message.mode(), modified, request.owner(message.uid(), message.gid(), message.mode()))) {
+        if (target.hasOtherDirectory(
+                path, message.mode(), modified, request.owner(message.uid(), message.gid(), message.mode()))) {
             request.report(EntryOutcome.WOULD_COPY, path, "");
         }
     }
@@ -109,7 +110,8 @@ final class InboundPreview implements InboundContent {
                         ? target.keepIfUnchanged(
                                 path, EntryFields.stamp(message.stamp()), request.owner(message.uid(), message.gid()))
                         : looksEqual
-                                && !target.hasOtherAttributes(path, null, request.owner(message.uid(), message.gid(), message.mode())),
+                                && !target.hasOtherAttributes(
+                                        path, null, request.owner(message.uid(), message.gid(), message.mode())),
                 path);
     }
 

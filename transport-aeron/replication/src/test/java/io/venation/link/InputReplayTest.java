@@ -48,7 +48,8 @@ final class InputReplayTest {
             writer.journal.control().notePeer(true);
             for (final String input : inputs) {
                 for (final String word : input.split(" ", -1)) {
-                    assertTrue(writer.sender.offer(message(word), 0, message(word).capacity(), position(word)) > 0);
+                    assertTrue(
+                            writer.sender.offer(message(word), 0, message(word).capacity(), position(word)) > 0);
                 }
                 writer.write();
             }
@@ -97,7 +98,8 @@ final class InputReplayTest {
     })
     void shouldRefuseOtherMessagesAtOldPositions(final String input, final String problem) throws IOException {
         write(Compression.NONE, "1:a 2:b 3:c", "10:d 20:e");
-        final String error = assertThrows(StoreException.class, () -> replay(input)).getMessage();
+        final String error =
+                assertThrows(StoreException.class, () -> replay(input)).getMessage();
         assertTrue(error.contains(problem), error);
     }
 

@@ -109,7 +109,8 @@ abstract class LinkSites {
     List<String> read(final String directory) throws IOException {
         final List<String> texts = new ArrayList<>();
         try (JournalControl control = JournalControl.open(folder.resolve(directory));
-                LinkReader reader = new LinkReader(folder.resolve(directory), control.first(), kernels).readUnacknowledged()) {
+                LinkReader reader =
+                        new LinkReader(folder.resolve(directory), control.first(), kernels).readUnacknowledged()) {
             int count;
             do {
                 count = reader.poll(

@@ -54,7 +54,6 @@ public final class KeyDirectory {
     private static final String REFUSED = "refused";
     private static final String LOCK = PrivateFiles.LOCK;
 
-
     /** The file {@link #TRUSTED} as it was last read. Each listener and each client reads it once a second. */
     private record Listed(ByteBuffer text, TrustedNodes nodes) {}
 
@@ -261,7 +260,8 @@ public final class KeyDirectory {
     /** Returns the nodes that were removed. */
     private Set<NodeId> refused() throws IOException {
         final Set<NodeId> ids = new LinkedHashSet<>();
-        for (final String line : new String(contents(REFUSED).array(), UTF_8).lines().toList()) {
+        for (final String line :
+                new String(contents(REFUSED).array(), UTF_8).lines().toList()) {
             try {
                 if (!line.isBlank()) {
                     ids.add(NodeId.parse(line.strip()));

@@ -83,9 +83,10 @@ final class KeyPrivacy {
                 return;
             }
         }
-        throw new IOException(file + ": other users can access it. If none of them has copied or changed the keys: chmod "
-                + (Files.isDirectory(file) ? "700 " : "600 ") + file
-                + (Files.isSymbolicLink(file) ? ". For a Secret of Kubernetes, set defaultMode: 0400" : ""));
+        throw new IOException(
+                file + ": other users can access it. If none of them has copied or changed the keys: chmod "
+                        + (Files.isDirectory(file) ? "700 " : "600 ") + file
+                        + (Files.isSymbolicLink(file) ? ". For a Secret of Kubernetes, set defaultMode: 0400" : ""));
     }
 
     private static boolean tryRemoveGroup(final Path file, final int mode) throws IOException {

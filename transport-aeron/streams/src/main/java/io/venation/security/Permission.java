@@ -98,7 +98,8 @@ public record Permission(Kind kind, String object) {
 
     private static String directoryDefect(final Kind kind, final String directory) {
         if (!DIRECTORY.matcher(directory).matches()) {
-            return "must be " + kind.text + ": and an absolute path without commas, and not with both spaces and quotes";
+            return "must be " + kind.text
+                    + ": and an absolute path without commas, and not with both spaces and quotes";
         }
         return MISTYPED_DIRECTORY.matcher(directory).find()
                 ? "a star, semicolon or quote would be part of the directory's name. Name one directory, which covers all"

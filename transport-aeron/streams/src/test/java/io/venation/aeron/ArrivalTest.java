@@ -101,8 +101,8 @@ final class ArrivalTest {
         out.close();
         Turns.until(() -> in.poll(handler, 1) == 1); // takes the only frame from the driver
         final Thread closer = closeBeside(plane);
-        Turns.until(() -> in.isClosed()
-                || List.of(closer.getStackTrace()).toString().contains("LatticePlane.pause"));
+        Turns.until(() ->
+                in.isClosed() || List.of(closer.getStackTrace()).toString().contains("LatticePlane.pause"));
         assertFalse(in.isClosed());
         Turns.until(() -> in.poll(handler, 1) == 1 && received.get() == 3);
         closer.join();
@@ -207,8 +207,7 @@ final class ArrivalTest {
         line.relay((datagram, isToServer) -> {
             line.send(datagram, isToServer);
             if (!isToServer) {
-                offsets.add(new StatusMessageFlyweight(new UnsafeBuffer(datagram))
-                        .consumptionTermOffset());
+                offsets.add(new StatusMessageFlyweight(new UnsafeBuffer(datagram)).consumptionTermOffset());
             }
         });
         Turns.until(() -> offsets.contains(termOffset), carrier);
@@ -233,8 +232,8 @@ final class ArrivalTest {
                 .statusMessageTimeoutNs(TimeUnit.MILLISECONDS.toNanos(20))
                 .imageLivenessTimeoutNs(TimeUnit.SECONDS.toNanos(1))));
         final LatticePlane sender = launch(0);
-        final MessagePublication out = connect(
-                sender, own(LatticePlane.connect(context(0).isOpen(true).aeronDirectoryName(directory))));
+        final MessagePublication out =
+                connect(sender, own(LatticePlane.connect(context(0).isOpen(true).aeronDirectoryName(directory))));
         final AtomicInteger heartbeats = new AtomicInteger();
         line.relay((datagram, isToServer) -> {
             if (isToServer

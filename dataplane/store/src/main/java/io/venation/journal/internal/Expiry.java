@@ -15,8 +15,7 @@ public final class Expiry {
     public static long end(final JournalView control) {
         final long word = control.get(Gauge.EXPIRED_END);
         final StreamEpoch epoch = control.state().epoch();
-        return Math.max(
-                unpack(word, epoch.id()), Math.min(unpack(word, epoch.parent()), epoch.firstNumber()));
+        return Math.max(unpack(word, epoch.id()), Math.min(unpack(word, epoch.parent()), epoch.firstNumber()));
     }
 
     /** Stores a higher end, which was computed in an epoch. */

@@ -21,7 +21,8 @@ public final class SavedTail {
     /** Returns the tails of a journal that the operator has not deleted yet, in the order of their names. */
     public static List<Path> list(final Path directory) throws IOException {
         try (Stream<Path> paths = Files.list(directory)) {
-            return paths.filter(path -> NAME.matcher(path.getFileName().toString()).matches())
+            return paths.filter(
+                            path -> NAME.matcher(path.getFileName().toString()).matches())
                     .sorted()
                     .toList();
         }

@@ -58,7 +58,9 @@ public final class KafkaEndpoint implements AutoCloseable {
         this.connectionLimit = connectionLimit;
         events = new Events(options.log());
         localUsers = new LocalUsers(
-                isOpen, "Give other users a login with --kafka-users, or use --open in a closed network", events::report);
+                isOpen,
+                "Give other users a login with --kafka-users, or use --open in a closed network",
+                events::report);
         groups = new Groups(SystemNanoClock.INSTANCE, groupDelayNs);
         topics = new Topics(options, events, () -> LockSupport.unpark(keeper));
         requests = new Requests(options, topics, groups, events);
@@ -126,9 +128,8 @@ public final class KafkaEndpoint implements AutoCloseable {
 
     private boolean isRefused(final Socket socket) {
         return options.users() == null
-                && localUsers.refusalOfClient(
-                                (InetSocketAddress) socket.getLocalSocketAddress(),
-                                (InetSocketAddress) socket.getRemoteSocketAddress())
+                && localUsers.refusalOfClient((InetSocketAddress) socket.getLocalSocketAddress(), (InetSocketAddress)
+                                socket.getRemoteSocketAddress())
                         != null;
     }
 

@@ -105,8 +105,9 @@ final class Positions {
         }
         final long next = offered.committedOffset();
         if (progress.epochs().isDoubtful(next, offered.committedLeaderEpoch())) {
-            events.report(topic.name + ": refused a commit of group " + group
-                    + ", because a failover can have removed records that it has read. It continues at its last offset");
+            events.report(
+                    topic.name + ": refused a commit of group " + group
+                            + ", because a failover can have removed records that it has read. It continues at its last offset");
             groups.rebalance(group); // some clients keep the epoch with which they have joined
             throw Errors.ILLEGAL_GENERATION.exception();
         }

@@ -94,7 +94,8 @@ final class LoginTest extends SingleSite {
     @Test
     void shouldServeStockClientsOverTls() throws Exception {
         final Path certificate = certificate();
-        broker.tls = PemFiles.watch(certificate, folder.resolve("key.pem"), null).get()::context;
+        broker.tls =
+                PemFiles.watch(certificate, folder.resolve("key.pem"), null).get()::context;
         broker.restart();
         try (KafkaProducer<String, String> producer = broker.producer(login(certificate, "shop", "secret-1"));
                 KafkaConsumer<String, String> reader = broker.consumer(login(certificate, "billing", "secret-2"));

@@ -331,7 +331,9 @@ final class TopicsTest extends RunningSite {
 
     @Test
     void shouldHideTheExpiredRecordsOfAQuietTopic() throws Exception {
-        admin.createTopics(List.of(new NewTopic(Broker.TOPIC, 1, (short) 1))).all().get();
+        admin.createTopics(List.of(new NewTopic(Broker.TOPIC, 1, (short) 1)))
+                .all()
+                .get();
         try (Wire wire = broker.connect()) {
             wire.produce(Wire.ALL, Wire.plain("a", "b"));
             alter(AlterConfigOp.OpType.SET, "retention.ms", "1");
@@ -347,7 +349,9 @@ final class TopicsTest extends RunningSite {
 
     @Test
     void shouldRefuseAWeakerAcknowledgementThanTheTopicRequires() throws Exception {
-        admin.createTopics(List.of(new NewTopic(Broker.TOPIC, 1, (short) 1))).all().get();
+        admin.createTopics(List.of(new NewTopic(Broker.TOPIC, 1, (short) 1)))
+                .all()
+                .get();
         final KafkaOptions.Layout weak = broker.layout;
         broker.layout = new KafkaOptions.Layout(parent, true, true, 1, 2, Retention.ALL);
         broker.restart();

@@ -54,7 +54,8 @@ public final class PemFiles {
         /** Returns the warnings of {@link CertificateExpiry}. They stop nothing, because the clock can be wrong. */
         public List<String> warnings(final Instant now) {
             return certificates.entrySet().stream()
-                    .flatMap(file -> CertificateExpiry.warnings(file.getKey().toString(), file.getValue(), now).stream())
+                    .flatMap(
+                            file -> CertificateExpiry.warnings(file.getKey().toString(), file.getValue(), now).stream())
                     .toList();
         }
     }
@@ -71,7 +72,10 @@ public final class PemFiles {
     public static WatchedFiles<Tls> watch(final Path chainFile, final Path keyFile, final Path issuersFile)
             throws IOException {
         return new WatchedFiles<>(
-                Stream.of(chainFile, keyFile, issuersFile).filter(Objects::nonNull).distinct().toList(),
+                Stream.of(chainFile, keyFile, issuersFile)
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .toList(),
                 () -> read(chainFile, keyFile == null ? chainFile : keyFile, issuersFile),
                 Tls::warnings);
     }
@@ -101,7 +105,8 @@ public final class PemFiles {
         }
     }
 
-    private static TrustManager[] trustManagers(final List<X509Certificate> issuers) throws IOException, GeneralSecurityException {
+    private static TrustManager[] trustManagers(final List<X509Certificate> issuers)
+            throws IOException, GeneralSecurityException {
         final KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         for (final Certificate issuer : issuers) {

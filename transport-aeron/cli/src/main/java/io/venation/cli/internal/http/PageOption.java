@@ -119,6 +119,7 @@ public final class PageOption {
     /** Opens a page, see {@link PageServer.Content}. */
     public PageServer open(final List<Metrics.Source> sources, final Supplier<?> details, final Gateway gateway)
             throws IOException {
-        return PageServer.open(port, metrics, users(), new PageServer.Content(spec.qualifiedName(), sources, details, gateway));
+        return PageServer.open(
+                port, metrics, users(), new PageServer.Content(spec.qualifiedName(), sources, details, gateway));
     }
 }

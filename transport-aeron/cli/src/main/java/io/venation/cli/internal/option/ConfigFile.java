@@ -141,10 +141,10 @@ public final class ConfigFile {
             final String entry = key + " in line " + setting.line().number();
             try {
                 if (option == null && SHARED_KEYS.contains(key)) {
-                    if (key.equals("acknowledge")
-                            && SITE_HALVES.contains(command.getCommandName())) {
-                        throw new IllegalArgumentException(key
-                                + ": has no effect on a site, because each writer chooses its own level. Give it to `link write`");
+                    if (key.equals("acknowledge") && SITE_HALVES.contains(command.getCommandName())) {
+                        throw new IllegalArgumentException(
+                                key
+                                        + ": has no effect on a site, because each writer chooses its own level. Give it to `link write`");
                     }
                     skipped.add(entry + " (for other commands)");
                 } else if (setting.line().number() < lastLine && (option == null || !option.isMultiValue())) {

@@ -80,8 +80,8 @@ public final class OutputQueue {
             return;
         }
         final int[] unread = new int[1];
-        final int result = LibC.call(
-                "ioctl", DESCRIPTOR, kind == Kind.PIPE ? FIONREAD : SIOCOUTQ, MemorySegment.ofArray(unread));
+        final int result =
+                LibC.call("ioctl", DESCRIPTOR, kind == Kind.PIPE ? FIONREAD : SIOCOUTQ, MemorySegment.ofArray(unread));
         if (result < 0) {
             throw new CommandFailure("standard output: " + LibC.text(-result));
         }

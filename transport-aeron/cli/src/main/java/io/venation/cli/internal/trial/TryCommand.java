@@ -300,8 +300,7 @@ public final class TryCommand implements VenationCommand {
         require(faultCount == null || faultCount >= 1, "--faults=" + faultCount + ": must be at least 1");
         Signals.defer();
         final long chosenSeed = chooseSeed();
-        final TriedArbiter etcd =
-                arbiter == null ? null : new TriedArbiter(login.failover(arbiter), login.arguments());
+        final TriedArbiter etcd = arbiter == null ? null : new TriedArbiter(login.failover(arbiter), login.arguments());
         try (LinkTrial trial = new LinkTrial(console, count, port, json, etcd)) {
             final Record speed = faultCount == null && seconds == null && arbiter == null ? measure(console) : null;
             final LinkTrial.Audit audit =

@@ -322,8 +322,10 @@ public final class NetworkStore implements FrameHost, StoreAccess {
         final ShardMap map = plannedMap;
         return map != null
                 && map.shards().stream()
-                .anyMatch(shard ->
-                        shard.holders().stream().filter(isRunning).toList().equals(List.of(holder)));
+                        .anyMatch(shard -> shard.holders().stream()
+                                .filter(isRunning)
+                                .toList()
+                                .equals(List.of(holder)));
     }
 
     /** Returns what this node and the others know about the store. Any thread. */

@@ -311,7 +311,8 @@ final class NetworkStoreTest extends HolderNodes {
         final VenationNode first = launch(withoutStore(1, null));
         final VenationNode second = launch(withoutStore(2, first.invite(TimeUnit.HOURS.toMillis(1))));
         first.ledger().replaceMembers(List.of(second.id()));
-        while (second.ledger().staleState() == null || second.ledger().staleState().epoch() < 2) {
+        while (second.ledger().staleState() == null
+                || second.ledger().staleState().epoch() < 2) {
             TimeUnit.MILLISECONDS.sleep(50);
         }
         first.close();

@@ -70,8 +70,11 @@ public final class LinkAgent implements Agent, AutoCloseable {
             CloseHelper.quietCloseAll(credentials, streams(), arbiter);
             throw e;
         }
-        turns.open(() ->
-                Closing.all(() -> CloseHelper.closeAll(credentials, server), streams(), this::leave, () -> CloseHelper.close(arbiter)));
+        turns.open(() -> Closing.all(
+                () -> CloseHelper.closeAll(credentials, server),
+                streams(),
+                this::leave,
+                () -> CloseHelper.close(arbiter)));
     }
 
     private Protocol protocol() {

@@ -41,7 +41,8 @@ public final class PeerList {
     private List<Object> marksOf(final String peer) {
         final List<Object> marks = new ArrayList<>();
         try {
-            final TrustedNode node = plan.keys == null ? null : plan.keys.trusted().find(peer);
+            final TrustedNode node =
+                    plan.keys == null ? null : plan.keys.trusted().find(peer);
             if (node != null) {
                 marks.add(node.id());
             }

@@ -134,7 +134,12 @@ public final class EtcdArbiter implements Arbiter {
     private Map<?, ?> call(final EtcdMember member, final String path, final Map<String, Object> body)
             throws IOException {
         final Map<?, ?> answer = member.call(path, body);
-        if (isSplit || members.stream().flatMap(each -> each.cluster().stream()).distinct().count() > 1) {
+        if (isSplit
+                || members.stream()
+                                .flatMap(each -> each.cluster().stream())
+                                .distinct()
+                                .count()
+                        > 1) {
             throw new IOException("its URLs are not members of one etcd. Correct --arbiter, and restart the site");
         }
         return answer;

@@ -108,6 +108,7 @@ final class EtcdCredentials {
         return start
                 + (settings.files().certificate() == null
                         ? "If etcd has a trusted CA file, it demands a client certificate, even with a login. Give one with --arbiter-cert"
-                        : "Check that etcd trusts the certificate " + settings.files().certificate());
+                        : "Check that etcd trusts the certificate "
+                                + settings.files().certificate());
     }
 }

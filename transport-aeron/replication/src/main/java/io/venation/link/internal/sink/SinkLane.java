@@ -473,8 +473,7 @@ final class SinkLane extends Lane {
 
     @Override
     public boolean hasNews() {
-        return follows()
-                && (reportedNext != takenEnd() || stream.pipeline().hasFailed() || consumers.hasNews());
+        return follows() && (reportedNext != takenEnd() || stream.pipeline().hasFailed() || consumers.hasNews());
     }
 
     @Override

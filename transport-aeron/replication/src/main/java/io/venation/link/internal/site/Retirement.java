@@ -39,8 +39,11 @@ public final class Retirement {
             final List<PeerStatus> entries = control.peers().stream()
                     .filter(peer -> peer.name().equals(site))
                     .toList();
-            final boolean isExpected = control.state().hasPeer && control.peers().isEmpty();
-            if (entries.isEmpty() && !isExpected && !control.state().hold.sites().contains(site)) {
+            final boolean isExpected =
+                    control.state().hasPeer && control.peers().isEmpty();
+            if (entries.isEmpty()
+                    && !isExpected
+                    && !control.state().hold.sites().contains(site)) {
                 return false;
             }
             final StreamEpoch epoch = control.state().epoch();

@@ -2,7 +2,6 @@ package io.venation.link.internal.source;
 
 import io.venation.aeron.internal.path.LineStatus;
 import io.venation.internal.codec.link.BeatEncoder;
-import io.venation.internal.codec.link.BooleanType;
 import io.venation.internal.codec.link.ConsumerCheckDecoder;
 import io.venation.internal.codec.link.ConsumerPositionDecoder;
 import io.venation.internal.codec.link.DurableDecoder;

@@ -27,7 +27,8 @@ final class PeerListTest {
 
     private PeerList with(final String... peers) throws IOException {
         for (final String peer : peers) {
-            plan.addPeer(peer, plan.keys == null ? NodeAddress.parse(peer, "") : NodeAddress.ofPeer(peer, plan.keys), 0);
+            plan.addPeer(
+                    peer, plan.keys == null ? NodeAddress.parse(peer, "") : NodeAddress.ofPeer(peer, plan.keys), 0);
         }
         return new PeerList(plan);
     }

@@ -134,7 +134,8 @@ final class ReaderProgram extends Program {
                 && !mount.isKilled()
                 && world.nowMs() >= site.hiddenUntilMs
                 && site.exceeds(reader.next())
-                && (readsUnacknowledged || Watermark.of(reader.control()) >= reader.control().readable())
+                && (readsUnacknowledged
+                        || Watermark.of(reader.control()) >= reader.control().readable())
                 && !keepsNoFrame()) {
             world.fail(this + " ends at " + reader.next() + " of " + site.count() + " messages, without an error");
         }

@@ -72,10 +72,7 @@ public final class InboundSessions implements PeerConnection.Server {
 
     /** Guards a stream id, and then opens its subscription. */
     public synchronized <T extends AutoCloseable> T subscribe(
-            final int streamId,
-            final int type,
-            final Supplier<T> opener,
-            final Function<T, Reader> readerOf) {
+            final int streamId, final int type, final Supplier<T> opener, final Function<T, Reader> readerOf) {
         if (isClosed) {
             throw new IllegalStateException("the receiver is closed");
         }

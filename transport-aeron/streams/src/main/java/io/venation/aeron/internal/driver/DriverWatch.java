@@ -64,7 +64,8 @@ final class DriverWatch {
      * @param turnClocks  each returns the time of the last turn of one part of the driver.
      * @param wantedBytes of the file system that must be free or belong to this driver; 0 if a new driver would have no other place.
      */
-    DriverWatch(final Path directory, final List<NanoClock> turnClocks, final long wantedBytes, final Listener listener) {
+    DriverWatch(
+            final Path directory, final List<NanoClock> turnClocks, final long wantedBytes, final Listener listener) {
         this.directory = directory;
         this.turnClocks = turnClocks;
         this.wantedBytes = wantedBytes;
@@ -101,7 +102,9 @@ final class DriverWatch {
                             + " removes them at a logout, run it as a system user, or set RemoveIPC=no in logind.conf",
                     false);
         } else if (countStalls() >= PATIENCE_CHECKS) {
-            fail("a thread of the media driver has not run for " + PATIENCE_CHECKS + " s. Start the process again", false);
+            fail(
+                    "a thread of the media driver has not run for " + PATIENCE_CHECKS + " s. Start the process again",
+                    false);
         } else if (staysFull()) {
             fail(
                     directory + ": its file system is full, and has had no room for a stream for " + PATIENCE_CHECKS

@@ -35,7 +35,16 @@ final class PositionReports implements CongestionControl {
         return (id, channel, streamId, sessionId, termLength, mtu, control, source, clock, context, counters) ->
                 new PositionReports(
                         controls.newInstance(
-                                id, channel, streamId, sessionId, termLength, mtu, control, source, clock, context,
+                                id,
+                                channel,
+                                streamId,
+                                sessionId,
+                                termLength,
+                                mtu,
+                                control,
+                                source,
+                                clock,
+                                context,
                                 counters),
                         DriverInternals.commands(context));
     }

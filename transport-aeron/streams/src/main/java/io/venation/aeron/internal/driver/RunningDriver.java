@@ -278,7 +278,9 @@ public final class RunningDriver implements AutoCloseable {
         final AgentInvoker agents = driver.sharedAgentInvoker();
         if (agents != null) {
             final AgentInvoker invoker = own(new AgentInvoker(
-                    settings.errorHandler(), null, new InvokedDriver(() -> agents.invoke() + runPaths() + watch.poll())));
+                    settings.errorHandler(),
+                    null,
+                    new InvokedDriver(() -> agents.invoke() + runPaths() + watch.poll())));
             invoker.start();
             client.useConductorAgentInvoker(true).driverAgentInvoker(invoker);
         }

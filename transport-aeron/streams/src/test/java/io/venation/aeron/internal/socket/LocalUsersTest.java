@@ -64,7 +64,8 @@ final class LocalUsersTest {
     void shouldFindTheOwnerOfAUdpPortUntilItIsClosed(final String host) throws IOException {
         final IntSupplier owner;
         try (DatagramChannel socket = DatagramChannel.open().bind(new InetSocketAddress(host, 0))) {
-            owner = SocketDiag.INSTANCE.lookup(Transport.UDP, PEER, at(socket.socket().getLocalPort()));
+            owner = SocketDiag.INSTANCE.lookup(
+                    Transport.UDP, PEER, at(socket.socket().getLocalPort()));
             assertEquals(SocketDiag.INSTANCE.self(), owner.getAsInt());
         }
         assertEquals(SocketOwners.NONE, owner.getAsInt());

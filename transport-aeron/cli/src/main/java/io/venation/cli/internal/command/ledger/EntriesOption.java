@@ -27,7 +27,9 @@ final class EntriesOption extends StaleOption {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
-    @Option(names = "--latest", description = "Read the current state without waiting for the merge of provisional writes.")
+    @Option(
+            names = "--latest",
+            description = "Read the current state without waiting for the merge of provisional writes.")
     private boolean isLatest;
 
     /** Returns the entries with a key, or with keys that begin with it. */

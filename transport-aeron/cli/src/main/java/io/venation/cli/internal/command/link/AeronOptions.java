@@ -28,7 +28,8 @@ final class AeronOptions {
 
     @Option(
             names = "--open",
-            description = "Allow a UDP channel, which is open to all users, also on loopback. Use it only in a closed network.")
+            description =
+                    "Allow a UDP channel, which is open to all users, also on loopback. Use it only in a closed network.")
     private boolean isOpen;
 
     /** Returns the stream of {@code --from-aeron}, or null if the channel is null. */

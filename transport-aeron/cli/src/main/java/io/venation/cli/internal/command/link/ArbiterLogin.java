@@ -76,7 +76,8 @@ public final class ArbiterLogin {
             return new URI(url.strip());
         } catch (final URISyntaxException e) { // its message would repeat a password in the URL
             throw new IllegalArgumentException(
-                    "the arbiter must be a URL like https://10.0.0.3:2379/shop, or several with commas between them", e);
+                    "the arbiter must be a URL like https://10.0.0.3:2379/shop, or several with commas between them",
+                    e);
         }
     }
 }

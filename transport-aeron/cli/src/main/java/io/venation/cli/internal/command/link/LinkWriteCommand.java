@@ -70,10 +70,9 @@ public final class LinkWriteCommand extends StorageCommand {
 
     @Option(
             names = "--positions",
-            description =
-                    "Each message has a rising position: a number and a tab, space or colon before the line, or 8"
-                            + " bytes after the length. Messages up to the last position of the journal are skipped, so a replay writes each once."
-                            + " The command fails if they differ from those of the journal.")
+            description = "Each message has a rising position: a number and a tab, space or colon before the line, or 8"
+                    + " bytes after the length. Messages up to the last position of the journal are skipped, so a replay writes each once."
+                    + " The command fails if they differ from those of the journal.")
     private boolean hasPositions;
 
     @Option(

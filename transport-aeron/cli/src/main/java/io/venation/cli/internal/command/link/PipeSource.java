@@ -22,7 +22,8 @@ final class PipeSource implements MessageSource {
     private final InputReplay replay;
     private long skippedCount;
 
-    PipeSource(final Console console, final MessageInput input, final long recoveredPosition, final InputReplay replay) {
+    PipeSource(
+            final Console console, final MessageInput input, final long recoveredPosition, final InputReplay replay) {
         this.console = console;
         this.input = input;
         this.recoveredPosition = recoveredPosition;

@@ -59,10 +59,8 @@ public final class DriverCommand implements VenationCommand {
         properties.forEach(this::setProperty);
         final String name = directory == null ? CommonContext.getAeronDirectoryName() : directory.toString();
         Signals.defer();
-        try (LatticePlane plane = LatticePlane.launch(new PlaneContext()
-                .aeronDirectoryName(name)
-                .usesInvoker(false)
-                .lineOptions(line.options()))) {
+        try (LatticePlane plane = LatticePlane.launch(
+                new PlaneContext().aeronDirectoryName(name).usesInvoker(false).lineOptions(line.options()))) {
             plane.aeron().context().closeLingerDurationNs(0);
             plane.aeron().close(); // unused, and it would time out if this process pauses
             Console.of(spec).error("media driver in " + name + " until interrupted; its streams are not encrypted");

@@ -54,8 +54,9 @@ public final class NodeInviteCommand implements Callable<Integer> {
         final Invitation invitation = node.directory().invite(System.currentTimeMillis() + duration.toMillis());
         Console.of(spec).line(json ? Json.of(Map.of("join", invitation.line())) : invitation.line());
         if (!json && Terminal.isTerminal(Console.of(spec))) {
-            Console.of(spec).error("this line is a secret. On the new machine, run this command, and paste the line:"
-                    + " venation node start --listen HOST:PORT --join -");
+            Console.of(spec)
+                    .error("this line is a secret. On the new machine, run this command, and paste the line:"
+                            + " venation node start --listen HOST:PORT --join -");
         }
         return VenationMain.EXIT_OK;
     }

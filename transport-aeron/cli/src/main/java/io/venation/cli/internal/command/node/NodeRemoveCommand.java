@@ -49,8 +49,9 @@ public final class NodeRemoveCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Remove the node even if a named ledger needs it for its majority, or if it is the last running"
-                    + " holder of some frames.")
+            description =
+                    "Remove the node even if a named ledger needs it for its majority, or if it is the last running"
+                            + " holder of some frames.")
     private boolean isForced;
 
     @Option(names = "--json", description = "Print JSON instead of text.")

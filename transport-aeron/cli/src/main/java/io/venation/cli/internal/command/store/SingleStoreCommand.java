@@ -40,7 +40,8 @@ abstract class SingleStoreCommand extends StorageCommand {
         }
         if (spec().commandLine().getParseResult().hasMatchedOption("--dir") && !NodeKeyOption.isAddress(location)) {
             throw new ParameterException(
-                    spec().commandLine(), "--dir applies only to the store of a network: omit it, or give --store HOST:PORT");
+                    spec().commandLine(),
+                    "--dir applies only to the store of a network: omit it, or give --store HOST:PORT");
         }
         return location;
     }

@@ -209,7 +209,9 @@ public final class SendCommand implements VenationCommand {
                             suite,
                             patience.toNanos(),
                             reason -> onInterrupted(console, reason)));
-            return exitCode == VenationMain.EXIT_OK ? OmissionReport.finish(console, source, contents.missingCount()) : exitCode;
+            return exitCode == VenationMain.EXIT_OK
+                    ? OmissionReport.finish(console, source, contents.missingCount())
+                    : exitCode;
         });
     }
 

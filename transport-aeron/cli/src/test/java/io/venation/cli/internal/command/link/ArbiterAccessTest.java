@@ -111,15 +111,17 @@ final class ArbiterAccessTest {
             assertContains(
                     certificate + ": the certificate 'O=foreign' expires at",
                     tls.warnings(now.plus(Duration.ofHours(130))).getFirst());
-            assertContains("has expired", tls.warnings(now.plus(Duration.ofDays(7))).getFirst());
+            assertContains(
+                    "has expired", tls.warnings(now.plus(Duration.ofDays(7))).getFirst());
 
             final Path home = folder.resolve("site");
             final Failover failover = settings(new Failover.Files(issuer, certificate, key, null), etcd.url());
-            final Site.Builder builder = Site.builder(home)
-                    .withoutKeys("a")
-                    .listen(FreePort.findAddress())
-                    .peer(FreePort.findAddress())
-                    .stream(home.resolve("orders"));
+            final Site.Builder builder =
+                    Site.builder(home)
+                            .withoutKeys("a")
+                            .listen(FreePort.findAddress())
+                            .peer(FreePort.findAddress())
+                            .stream(home.resolve("orders"));
             final JournalCommands orders = new JournalCommands(home.resolve("orders"));
             orders.write("write --lines", "one");
             assertContains(

@@ -74,7 +74,8 @@ final class FromAeronTest extends StockDriverTest {
         final String channel = kind.equals("ipc")
                 ? IPC
                 : "aeron:udp?ssc=" + kind.equals("spy") + "|rcv-wnd=4k|endpoint=127.0.0.1:" + FreePort.find();
-        final Forked bridge = bridge((kind.equals("spy") ? "aeron-spy:" : "") + channel + (kind.equals("udp") ? " --open" : "") + " --json");
+        final Forked bridge = bridge(
+                (kind.equals("spy") ? "aeron-spy:" : "") + channel + (kind.equals("udp") ? " --open" : "") + " --json");
         final Publication first = aeron.addExclusivePublication(channel, streamId);
         final Publication second = aeron.addExclusivePublication(channel, streamId);
         for (int i = 0; i < 400; i++) {

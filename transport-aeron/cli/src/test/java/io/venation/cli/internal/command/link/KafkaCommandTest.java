@@ -88,8 +88,8 @@ final class KafkaCommandTest {
             })
     void shouldRefuseAnUnclearUserWithoutShowingAPassword(final String text) throws IOException {
         final Path file = users(text);
-        final String problem = assertThrows(CommandFailure.class, () -> KafkaUsers.watch(file))
-                .getMessage();
+        final String problem =
+                assertThrows(CommandFailure.class, () -> KafkaUsers.watch(file)).getMessage();
         assertTrue(problem.startsWith(file + ": ") && !problem.contains("hunter"), problem);
     }
 

@@ -149,13 +149,7 @@ final class LinkCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "30m, 1GB, 30min",
-        "7d, 30M, 30MB",
-        "7d, 8d, ",
-        "30min, 30MB, ",
-        "1h30m, 90min, "
-    })
+    @CsvSource({"30m, 1GB, 30min", "7d, 30M, 30MB", "7d, 8d, ", "30min, 30MB, ", "1h30m, 90min, "})
     void shouldRefuseAnAmbiguousRetention(final String inFile, final String typed, final String problem)
             throws Exception {
         final Path config = Files.writeString(folder.resolve("link.properties"), "keep=" + inFile);

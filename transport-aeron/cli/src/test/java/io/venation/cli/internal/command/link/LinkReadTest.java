@@ -69,7 +69,8 @@ final class LinkReadTest {
     void shouldEndBeforeACallerThatReadsAfterTheExit(@TempDir final Path folder) throws Exception {
         run("write --lines", "a\nb\n");
         final String script = "mkfifo \"$0\"; exec 3<>\"$0\"; \"$@\" >&3 && head -n 2 <&3";
-        final List<String> shell = List.of("bash", "-c", script, folder.resolve("pipe").toString());
+        final List<String> shell =
+                List.of("bash", "-c", script, folder.resolve("pipe").toString());
         try (Forked read = Forked.start(shell, Map.of(), words("read"))) {
             final CommandRun run = read.outcome();
             assertEquals("a\nb\n", run.out(), run::toString);

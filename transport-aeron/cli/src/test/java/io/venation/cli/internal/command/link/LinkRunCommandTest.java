@@ -290,7 +290,8 @@ final class LinkRunCommandTest {
             }
             IntStream.range(0, 20).forEach(i -> a.write(LOCAL, "order " + i));
             try (JournalControl control = JournalControl.open(a.directory())) { // the retention needs a copy
-                control.peer("c").confirm(control.durable(), control.state().epoch().id(), 1);
+                control.peer("c")
+                        .confirm(control.durable(), control.state().epoch().id(), 1);
             }
             first.waitFor(() -> a.out("read").startsWith("order 15"));
             try (Threaded second = start("b")) {

@@ -112,7 +112,8 @@ final class LinkStatusTest {
     void shouldShowATailUntilItIsDeleted() throws IOException {
         site.write("write --lines", "a");
         final Path tail = Files.createDirectory(SavedTail.path(site.directory(), 1));
-        assertContains("warning: a rewind has moved messages out of the stream, into the tail " + tail, site.out("status"));
+        assertContains(
+                "warning: a rewind has moved messages out of the stream, into the tail " + tail, site.out("status"));
         assertContains("1 tail, 1 warning", site.out("list"));
         assertEquals(1, StatusJson.sum(site.status(), Metric.LINK_TAILS));
         Files.delete(tail);

@@ -98,7 +98,11 @@ final class NodeCommandTest {
         a = start("a", addressA);
         final CommandRun invited = node("invite", "a");
         assertEquals(0, invited.exitCode(), invited::toString);
-        b = start("b", addressB, "--join", joinFile("\uFEFF# from a\r\n\r\n" + invited.out().strip() + " \r\n"));
+        b = start(
+                "b",
+                addressB,
+                "--join",
+                joinFile("\uFEFF# from a\r\n\r\n" + invited.out().strip() + " \r\n"));
         b.waitFor(() -> aliveCount("a") == 2 && aliveCount("b") == 2);
     }
 
@@ -147,7 +151,8 @@ final class NodeCommandTest {
             assertFalse(run.err().contains(secret.substring(0, 30)), run::toString);
         }
         assertTrue(node("start", "b", "--join=" + line).err().contains("Treat this line as disclosed"));
-        assertTrue(node("start", "b", "--join", joinFile("")).err().contains("join-line: the join line is not complete"));
+        assertTrue(
+                node("start", "b", "--join", joinFile("")).err().contains("join-line: the join line is not complete"));
         assertFails(path("missing"), node("start", "b", "--join", path("missing")));
         assertFalse(Files.exists(folder.resolve("b/network")), "the node has founded a network");
     }
