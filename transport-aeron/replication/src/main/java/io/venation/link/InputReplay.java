@@ -1,5 +1,6 @@
 package io.venation.link;
 
+import io.venation.frame.internal.JvmFlags;
 import io.venation.hashing.Kernels;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.message.MessageHandler;
@@ -68,6 +69,8 @@ public final class InputReplay implements AutoCloseable {
      * @param limits       the longest message.
      */
     public InputReplay(final Path directory, final long lastPosition, final MessageLimits limits) {
+        JvmFlags.require();
+        super(); // the fields need the flag
         this.directory = directory;
         this.lastPosition = lastPosition;
         this.limits = limits;

@@ -143,6 +143,7 @@ final class LinkSiteTest {
     private static List<String> read(final Path directory) throws IOException {
         final List<String> texts = new ArrayList<>();
         try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
+            reader.readUnacknowledged();
             reader.poll(
                     (buffer, offset, length, _) -> texts.add(buffer.getStringWithoutLengthUtf8(offset, length)), 100);
         }

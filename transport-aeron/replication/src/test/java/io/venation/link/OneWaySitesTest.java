@@ -122,7 +122,7 @@ final class OneWaySitesTest {
         final Site.Builder builder = Site.builder(home).keys(keys).peer("site-a");
         try (Site site = builder.stream(directory).start()) {
             site.awaitCaughtUp(Duration.ofMinutes(1)); // the first connection creates the journal
-            try (LinkMessageReader reader = LinkMessageReader.open(directory).readUnacknowledged()) {
+            try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
                 application.run(reader);
             }
         }

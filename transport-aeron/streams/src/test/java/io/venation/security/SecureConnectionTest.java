@@ -33,6 +33,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -357,13 +358,15 @@ class SecureConnectionTest {
         client.awaitReady();
         final RecordedConnection server = accepted();
         server.awaitReady();
-        Files.createDirectory(folder.resolve("other"));
-        Files.move(keysB.path().resolve(KeyDirectory.TRUSTED), folder.resolve("other/trusted"));
-        Files.createSymbolicLink(keysB.path().resolve(KeyDirectory.TRUSTED), folder.resolve("other/trusted"));
+        final Path trusted = keysB.path().resolve(KeyDirectory.TRUSTED);
+        Files.move(
+                Files.createSymbolicLink(folder.resolve("link"), folder.resolve("missing")),
+                trusted,
+                StandardCopyOption.ATOMIC_MOVE);
         skip(TimeUnit.SECONDS, 4);
         final String reason = server.awaitEnd();
         assertTrue(reason.startsWith("site-a is no longer trusted here: "), reason);
-        assertTrue(reason.contains("is a symbolic link"), reason);
+        assertTrue(reason.contains(trusted.toString()), reason);
     }
 
     @Test
