@@ -1,6 +1,7 @@
 package io.venation.kafka.internal;
 
 import io.venation.link.internal.batch.TimeSearch;
+import io.venation.link.internal.read.CatchUp;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.message.internal.StreamEnd;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
@@ -20,6 +22,8 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Finds the offsets of the start, of the end, of a time, and of the end of an epoch. Any thread. */
 final class Offsets {
+    private static final long CATCH_UP_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final Topics topics;
 
     Offsets(final Topics topics) {
@@ -43,6 +47,7 @@ final class Offsets {
     ListOffsetsResponseData list(final ListOffsetsRequestData request, final short version, final Client client) {
         final ListOffsetsResponseData response = new ListOffsetsResponseData();
         final Set<Topic> named = new HashSet<>();
+        final long startNs = System.nanoTime();
         for (final ListOffsetsRequestData.ListOffsetsTopic wanted : request.topics()) {
             final List<ListOffsetsPartitionResponse> answers = new ArrayList<>();
             response.topics()
@@ -59,6 +64,9 @@ final class Offsets {
                     if (!named.add(topic)) {
                         throw Errors.INVALID_REQUEST.exception();
                     }
+                    if (partition.timestamp() != ListOffsetsRequest.EARLIEST_TIMESTAMP) {
+                        awaitCopy(topic, startNs);
+                    }
                     find(topic, partition, answer);
                     answer.setLeaderEpoch(version < 4 ? LeaderEpochs.NONE : answer.leaderEpoch());
                 } catch (final ApiException e) {
@@ -67,6 +75,19 @@ final class Offsets {
             }
         }
         return response;
+    }
+
+    /** The end of a copy that is catching up lies among old records. Clients retry after the error. */
+    private static void awaitCopy(final Topic topic, final long startNs) {
+        try {
+            CatchUp.await(topic.directory, topic.control, Long.MAX_VALUE, () -> {
+                if (System.nanoTime() - startNs >= CATCH_UP_NS) {
+                    throw Errors.LEADER_NOT_AVAILABLE.exception();
+                }
+            });
+        } catch (final IOException e) {
+            throw topic.storageError(e);
+        }
     }
 
     private static void find(

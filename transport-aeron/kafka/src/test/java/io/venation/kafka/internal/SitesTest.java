@@ -343,6 +343,23 @@ final class SitesTest {
 
     @Test
     @Tag("slow")
+    void shouldNotGiveTheEndOfACopyThatIsCatchingUp() throws Exception {
+        start(2);
+        final Site b = sites.getLast();
+        b.awaitWatermark(1);
+        b.disconnect();
+        try (Wire wire = b.broker.connect();
+                JournalControl copy = JournalControl.open(b.broker.directory)) {
+            final PeerStatus source = copy.peer(sites.getFirst().name);
+            source.announce(copy.durable() + 5, 6, source.heardMs());
+            assertEquals(-1, wire.watermark());
+            source.announce(copy.durable(), 1, source.heardMs());
+            assertEquals(1, wire.watermark());
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void shouldHideAtACopyWhatTheThirdSiteLacks() throws Exception {
         start(3);
         final Site a = sites.getFirst();
