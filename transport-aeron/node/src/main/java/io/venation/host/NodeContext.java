@@ -31,7 +31,7 @@ public final class NodeContext {
     Consumer<Broadcast> onBroadcast = broadcast -> {};
     Function<NodeStatus, String> statusFormat = NodeStatus::toString;
     Function<RootedStore, StateMachine> applications;
-    boolean choosesLedgerMembers;
+    boolean choosesLedgerMembers = true;
     Epoch.Trust ledgerTrust = Epoch.Trust.MEMBERS;
     boolean usesLedger;
     boolean usesStore;
@@ -230,13 +230,23 @@ public final class NodeContext {
 
     /**
      * Lets the node replace the members of the ledger when it leads them. As soon as three nodes with a ledger run, three keep
-     * it, in different zones if possible. Another node replaces a member that has been gone for ten minutes. Without this
-     * call, only {@link ClusterLedger#replaceMembers} changes the members. Use the same setting at all nodes.
+     * it, in different zones if possible. Another node replaces a member that has been gone for ten minutes. This is the
+     * default. Use the same setting at all nodes.
      *
      * @return this.
      */
     public NodeContext chooseLedgerMembers() {
         choosesLedgerMembers = true;
+        return this;
+    }
+
+    /**
+     * Lets only {@link ClusterLedger#replaceMembers} change the members. Until that call, each command is only on the founder's disk.
+     *
+     * @return this.
+     */
+    public NodeContext manualLedgerMembers() {
+        choosesLedgerMembers = false;
         return this;
     }
 

@@ -226,10 +226,10 @@ public final class NodeStartCommand implements Callable<Integer> {
         } else if (ledger) {
             context.ledger();
         }
-        if (ledger || store) {
-            if (members == Members.AUTO) {
-                context.chooseLedgerMembers().ledgerTrust(trust);
-            }
+        if (members == Members.AUTO) {
+            context.ledgerTrust(trust);
+        } else {
+            context.manualLedgerMembers();
         }
         if (admitsGuests) {
             context.admitGuests();
