@@ -241,7 +241,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.sink.Failback",
                         "relation(",
                         code -> code.getstatic(relation, "NEWER", relation).areturn())
-                .assertFound(137, "goes back");
+                .assertFound(143, "goes back");
     }
 
     @Test
@@ -250,7 +250,7 @@ final class LinkSimulationTest {
                         "io.venation.journal.JournalControl",
                         "expectedEnd(",
                         code -> code.lconst_0().lreturn())
-                .assertFound(71, "without a");
+                .assertFound(72, "without a");
     }
 
     @Test
@@ -269,7 +269,7 @@ final class LinkSimulationTest {
     @Test
     void shouldFindAcknowledgementsIntoDeletedSegment() throws ReflectiveOperationException {
         new PlantedBug("io.venation.journal.internal.JournalSegment", "requireInPlace(", CodeBuilder::return_)
-                .assertFound(529, "is acknowledged");
+                .assertFound(635, "is acknowledged");
     }
 
     @Test
@@ -286,7 +286,7 @@ final class LinkSimulationTest {
     @Test
     void shouldFindWriterThatLosesIdleProducers() throws ReflectiveOperationException {
         new PlantedBug("io.venation.link.internal.batch.Producers", "repeatIn(", code -> code.return_())
-                .assertFound(4, "gets the answer");
+                .assertFound(12, "gets the answer");
     }
 
     @Test
@@ -326,9 +326,9 @@ final class LinkSimulationTest {
     @CsvSource({
         "link.internal.peer.Follower, hasAwaitedFrames(, true, 688, is acknowledged with replicated=",
         "journal.internal.PeerStatus, sharesIdentity(, false, 231, is acknowledged with replicated=",
-        "link.internal.peer.Peer, mayPromote(, true, 247, a read-only site has moved",
-        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 187, records a gap",
-        "journal.internal.SharedPosition, hasPassed(, false, 241, moves the shared consumer"
+        "link.internal.peer.Peer, mayPromote(, true, 306, a read-only site has moved",
+        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 246, records a gap",
+        "journal.internal.SharedPosition, hasPassed(, false, 329, moves the shared consumer"
     })
     void shouldFindBrokenRule(
             final String className, final String method, final boolean result, final long seed, final String failure)
@@ -349,7 +349,7 @@ final class LinkSimulationTest {
                         "warnings(",
                         code -> code.invokestatic(list, "of", MethodTypeDesc.of(list), true)
                                 .areturn())
-                .assertFound(172, "does not name that site");
+                .assertFound(262, "does not name that site");
     }
 
     @Test
@@ -359,7 +359,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.site.Losses",
                         "describe(",
                         code -> code.loadConstant("").areturn())
-                .assertFound(5_467, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
+                .assertFound(8_917, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
     }
 
     @Test
@@ -369,7 +369,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.wire.Provenance",
                         "endFor(",
                         code -> code.loadConstant(Long.MAX_VALUE).lreturn())
-                .assertFound(5_075, "a read-only site has added", LinkFault.PERMISSIONS);
+                .assertFound(8_740, "a read-only site has added", LinkFault.PERMISSIONS);
     }
 
     @Test

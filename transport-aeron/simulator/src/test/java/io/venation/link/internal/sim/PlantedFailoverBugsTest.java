@@ -14,14 +14,14 @@ final class PlantedFailoverBugsTest {
 
     /** The bugs are: a read ends the wait for a site, any copy takes over, and a site is admitted before it has caught up. */
     @ParameterizedTest
-    @CsvSource({"mayStopAwaiting(, 70", "isMember(, 1005", "hasCaughtUp(, 10"})
+    @CsvSource({"mayStopAwaiting(, 172", "isMember(, 1317", "hasCaughtUp(, 43"})
     void shouldFindConditionThatAlwaysHolds(final String method, final long seed) throws ReflectiveOperationException {
         new PlantedBug(SEAT, method, code -> code.iconst_1().ireturn()).assertFound(seed, BROKEN, LinkFault.ARBITER);
     }
 
     @Test
     void shouldFindSiteThatIsAdmittedWithoutBeingAwaited() throws ReflectiveOperationException {
-        new PlantedBug(SEAT, "await(", CodeBuilder::return_).assertFound(10, BROKEN, LinkFault.ARBITER);
+        new PlantedBug(SEAT, "await(", CodeBuilder::return_).assertFound(13, BROKEN, LinkFault.ARBITER);
     }
 
     @Test
