@@ -190,6 +190,7 @@ final class HostilePeer implements FuzzTest.Target {
                 .termBufferSparseFile(true)
                 .publicationLingerTimeoutNs(TimeUnit.MILLISECONDS.toNanos(1))
                 .imageLivenessTimeoutNs(TimeUnit.MILLISECONDS.toNanos(1))
+                .counterFreeToReuseTimeoutNs(0) // a fast run would otherwise use all counters within that time
                 .timerIntervalNs(TimeUnit.MILLISECONDS.toNanos(1)));
         aeron = Aeron.connect(new Aeron.Context()
                 .aeronDirectoryName(driver.aeronDirectoryName())

@@ -130,7 +130,7 @@ final class Broker implements AutoCloseable {
 
     List<String> read() throws IOException {
         final List<String> texts = new ArrayList<>();
-        try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
+        try (LinkMessageReader reader = LinkMessageReader.open(directory).readUnacknowledged()) {
             reader.poll(
                     (buffer, offset, length, _) -> texts.add(buffer.getStringWithoutLengthUtf8(offset, length)),
                     Integer.MAX_VALUE);
