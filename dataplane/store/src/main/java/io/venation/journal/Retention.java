@@ -92,8 +92,18 @@ public record Retention(long bytes, long ageMs) {
         }
         final long last = control.get(Gauge.LAST_RETENTION);
         return last != 0 && (char) last != hash() && Math.abs(uptimeMs - (last >> Short.SIZE)) < RIVAL_MS
-                ? "another process has just applied a different --keep to this journal, so the lower limit counts. Give --keep only to the site"
+                ? "this writer keeps " + limitsText() + ", but another process has just applied a different --keep to "
+                        + directory + ". The lower limit counts. Give --keep only to the site"
                 : null;
+    }
+
+    private String limitsText() {
+        final String size = bytes + " bytes";
+        final String age = ageMs % 1_000 == 0 ? ageMs / 1_000 + " s" : ageMs + " ms";
+        if (bytes == Long.MAX_VALUE) {
+            return age;
+        }
+        return ageMs == Long.MAX_VALUE ? size : size + " and " + age;
     }
 
     /** Also deletes the segments that have only messages before a start, and hides what it cannot delete yet. */

@@ -172,8 +172,8 @@ public record FrameProof(UUID streamId, long sequence, Digest digest, byte[] pay
         if (heads.isEmpty()) {
             throw new StoreException(
                     directory,
-                    "no node has signed frame " + last + ". `venation link source` and `venation link sink`"
-                            + " sign the frames on their disks, within a second, if they use keys");
+                    "no node has signed frame " + last + ". A running site (`venation link run`, `source` or `sink`)"
+                            + " signs the frames on its disk, within a second, if it uses keys");
         }
         final List<byte[]> proofs = new ArrayList<>();
         for (long sequence = from; sequence <= last; sequence++) {

@@ -14,6 +14,7 @@ import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.CredentialWatch;
+import io.venation.link.internal.site.OneDisk;
 import io.venation.link.internal.write.MessageWriter;
 import java.io.IOException;
 import java.nio.file.FileSystems;
@@ -180,13 +181,12 @@ public record StreamStatus(
                         "this site has handed the stream over, and knows no new original yet. If that lasts, run `venation link promote` again at the other site");
             }
             if (Watermark.isAlone(state)) {
-                warnings.add(ALONE_WARNING);
-            }
-            if (state.isWritable() && state.countedSites() > 0 && sites.isEmpty()) {
+                warnings.add(OneDisk.warning(state));
+            } else if (state.isWritable() && state.countedSites() > 0 && sites.isEmpty()) {
                 warnings.add(
                         "no other site copies this stream, so writers, readers and the retention wait. Start one with this stream, and give it the permission to read it. "
                                 + (state.hasPeer
-                                        ? remedyWithoutPeer(directory)
+                                        ? OneDisk.advice(directory, state)
                                         : "Or write with the default acknowledgement"));
             }
             if (state.members != null) {
@@ -217,14 +217,6 @@ public record StreamStatus(
                     sites,
                     List.copyOf(warnings));
         }
-    }
-
-    /** Returns the advice for an original whose peers are absent. */
-    public static String remedyWithoutPeer(final Path directory) {
-        return "If no peer has taken the stream over, you can continue on one disk until one is back: venation link promote --force --alone "
-                + directory
-                + ". If a peer is gone for good, remove its --peer, and run: venation link forget " + directory
-                + " SITE";
     }
 
     /** Asks no {@link java.nio.file.FileStore}, because each reads the table of mounts. */
@@ -268,15 +260,15 @@ public record StreamStatus(
                 warnings.add(
                         "this site is not in the in-sync set, so it cannot take over. It joins when it has caught up, if it has the permission to promote");
             }
-        } else if (members.size() == 0) {
+        } else if (members.size() == 0 && !Watermark.isAlone(state)) {
             warnings.add(
                     "the arbiter does not name this site as the original, so it acknowledges nothing as in-sync. It needs the arbiter, and an answer of each peer if the record is new. If a peer is lost: venation link promote --force --alone");
-        } else if (!members.health().isMember()) {
+        } else if (!members.health().isMember() && !Watermark.isAlone(state)) {
             warnings.add(
                     "the arbiter has lost the record of this stream, so the in-sync set cannot change, and no site takes over. This site records it again when each peer has answered. If a peer is lost: venation link promote --force --alone");
         } else if (members.health().isIsolated()) {
             warnings.add("this original reaches neither the arbiter nor a member, so another site can have taken over");
-        } else if (!members.isComplete()) {
+        } else if (!members.isComplete() && !Watermark.isAlone(state)) {
             warnings.add("the in-sync set has " + members.size() + " of the " + members.minimum()
                     + " sites of --min-in-sync, so writers are refused or wait");
         } else if (members.size() == 1) {

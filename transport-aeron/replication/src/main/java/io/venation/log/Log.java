@@ -363,7 +363,7 @@ public final class Log {
      * site loses such messages.
      *
      * @throws IllegalStateException if the {@link Site.Builder} has set a number of other sites. It never becomes weaker.
-     * @throws IOException          if this site is not the original, or the disk fails.
+     * @throws IOException          if this site is not the original, a working arbiter requires more sites, or the disk fails.
      * @throws InterruptedException if the thread is interrupted.
      */
     public void continueAlone() throws IOException, InterruptedException {

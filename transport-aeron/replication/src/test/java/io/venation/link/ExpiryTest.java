@@ -112,6 +112,7 @@ final class ExpiryTest {
             writer.doWork();
         }
         assertTrue(log.toString().contains("a different --keep"), log::toString);
+        assertTrue(log.toString().contains("bytes and 15 ms, but"), log::toString);
     }
 
     @Test

@@ -86,8 +86,10 @@ final class TopicWriters implements AutoCloseable {
         if (connected < required) {
             final String problem = connected + " of " + required + " other sites are connected and can store records";
             topic.events.report(topic.name + ": refused acks=all, because " + problem
-                    + ". `link status` shows why. If a site is lost: venation link promote --force --alone "
-                    + topic.directory);
+                    + ". `link status` shows why"
+                    + (state.members == null
+                            ? ". If a site is lost: venation link promote --force --alone " + topic.directory
+                            : ""));
             throw Errors.NOT_ENOUGH_REPLICAS.exception(problem);
         }
         connectedNs = System.nanoTime() + SITES_NS;

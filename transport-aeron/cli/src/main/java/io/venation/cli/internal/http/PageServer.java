@@ -251,8 +251,8 @@ public final class PageServer implements AutoCloseable {
             } else if ("/metrics".equals(path)) {
                 sendMetrics(exchange);
             } else if (content.original() != null && (path + "/").startsWith(ORIGINAL + "/")) {
-                final boolean isOriginal =
-                        content.original().test(path.substring(Math.min(path.length(), ORIGINAL.length() + 1)));
+                final boolean isOriginal = health != null // before that, the port for Kafka's clients is closed
+                        && content.original().test(path.substring(Math.min(path.length(), ORIGINAL.length() + 1)));
                 send(exchange, isOriginal ? OK : UNAVAILABLE, isOriginal ? "write here" : "do not write here");
             } else if (content.original() != null && "/live".equals(path)) {
                 final boolean isLive = health == null || health.isLive();

@@ -214,6 +214,7 @@ public final class Sink implements AutoCloseable {
     private int connect() {
         try {
             link = new SinkSession(env, dialer, streams, retry, site, log);
+            link.formerName = peer;
         } catch (final IOException e) {
             retry.onFailure("the source cannot be reached: " + e.getMessage());
         }

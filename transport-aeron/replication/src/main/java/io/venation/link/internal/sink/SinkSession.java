@@ -48,6 +48,9 @@ final class SinkSession extends LinkSession<SinkLane> {
     /** Position of the frame stream at the last beat. */
     private long beatPosition;
 
+    /** The name that the source has reported in an earlier session, or null. The reply to a request can precede its next report. */
+    String formerName;
+
     private String reason = "the session has ended";
 
     SinkSession(
@@ -127,7 +130,10 @@ final class SinkSession extends LinkSession<SinkLane> {
         if (reports != null && reports.peer() != null) {
             return reports.peer();
         }
-        return channel.node() == null ? channel.address() : channel.node();
+        if (channel.node() != null) {
+            return channel.node();
+        }
+        return formerName == null ? channel.address() : formerName;
     }
 
     @Override

@@ -257,8 +257,17 @@ public final class Promotion implements AutoCloseable {
                 : new Result(result.epoch(), result.isChanged(), result.missing(), List.of(PrintableText.of(warning)));
     }
 
-    /** Lets the {@link Watermark} of this original rise without other sites, until one has caught up. */
-    public void continueAlone() throws IOException {
+    /** Throws if {@link #continueAlone} would have no effect. */
+    public void requireMayBeAlone() throws IOException {
+        final String refusal = OneDisk.refusal(control.state());
+        if (refusal != null && SiteLocks.isHeld(directory, SiteLocks.RUN)) {
+            throw new StoreException(directory, refusal);
+        }
+    }
+
+    /** Lets the {@link Watermark} of this original rise without other sites, until one has caught up. Returns the warning for that. */
+    public String continueAlone() throws IOException {
+        requireMayBeAlone();
         if (!Watermark.isAlone(
                 control.update(state -> state.watermark = state.isWritable() ? Watermark.ALL : state.watermark))) {
             throw new StoreException(directory, "is not the original. See: venation link status " + directory);
@@ -268,6 +277,7 @@ public final class Promotion implements AutoCloseable {
                 other.continueAlone();
             }
         }
+        return OneDisk.warning(control.state());
     }
 
     private void request() throws IOException {

@@ -545,7 +545,10 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         if (refusal == null && image == null && !TermMemory.hasRoom(context, header.termLength())) {
             // If Aeron fails to create an image, it ignores that stream for good. After this refusal, the sender tries
             // again. The check reserves nothing, so two streams can still compete for the last free memory.
-            refuse(source, "the shared memory in " + context.aeronDirectoryName() + " is full");
+            refuse(
+                    source,
+                    "the shared memory in " + context.aeronDirectoryName()
+                            + (context.aeronDirectory().exists() ? " is full" : " was removed"));
         } else if (refusal == null) {
             super.onSetupMessage(header, buffer, length, source, transportIndex);
         } else if (image == null) {

@@ -7,12 +7,15 @@ import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.text.Json;
 import io.venation.frame.internal.PrintableText;
+import io.venation.journal.internal.SavedTail;
 import io.venation.link.internal.site.Deletion;
 import io.venation.link.internal.site.Order;
 import io.venation.link.internal.site.OrderWait;
 import io.venation.link.internal.wire.LinkProtocol;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.SystemNanoClock;
@@ -40,9 +43,7 @@ public final class LinkDeleteCommand extends StorageCommand {
         final Deletion deletion = new Deletion(directory, SystemNanoClock.INSTANCE);
         final boolean reachesAllSites = deletion.needsOrder();
         final String name = LinkProtocol.streamName(directory);
-        final String question = "Delete all messages of " + PrintableText.of(name)
-                + (reachesAllSites ? " at all sites" : " at this site") + "? [y/N] ";
-        if (!yes && !Terminal.confirms(console(), question)) {
+        if (!yes && !Terminal.confirms(console(), question(directory, reachesAllSites))) {
             throw new CommandFailure("nothing was deleted. To delete the stream without a question: add --yes");
         }
         Signals.defer();
@@ -62,6 +63,16 @@ public final class LinkDeleteCommand extends StorageCommand {
                                 ? Json.of(Map.of("deleted", name))
                                 : "deleted " + name + (reachesAllSites ? ". The other sites follow" : " at this site"));
         return VenationMain.EXIT_OK;
+    }
+
+    static String question(final Path directory, final boolean reachesAllSites) throws IOException {
+        final List<String> tails = Files.isDirectory(directory)
+                ? SavedTail.list(directory).stream().map(Path::toString).toList()
+                : List.of();
+        return PrintableText.of("Delete all messages of " + LinkProtocol.streamName(directory)
+                        + (reachesAllSites ? " at all sites" : " at this site")
+                        + (tails.isEmpty() ? "" : ", and those that a rewind has saved in " + String.join(", ", tails)))
+                + "? [y/N] ";
     }
 
     private void pause() {

@@ -6,7 +6,6 @@ import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Json;
 import io.venation.journal.internal.StreamEpoch;
-import io.venation.link.StreamStatus;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.site.Promotion;
 import io.venation.link.internal.wire.LinkProtocol;
@@ -14,8 +13,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
@@ -56,7 +57,7 @@ public final class LinkPromoteCommand extends StorageCommand {
             names = "--alone",
             description =
                     "With --force: let in-sync and Kafka's acks=all mean durable at this site, until another site has caught up. An original"
-                            + " that has lost its peer can do that too.")
+                            + " that has lost its peer can do that too. It does not overrule --min-in-sync while the arbiter works.")
     private boolean isAlone;
 
     @Override
@@ -71,13 +72,17 @@ public final class LinkPromoteCommand extends StorageCommand {
         try {
             for (final Path journal : journals) {
                 promotions.put(journal, new Promotion(journal, isForced, kernels(), SystemEpochClock.INSTANCE));
+                if (isAlone) {
+                    promotions.get(journal).requireMayBeAlone();
+                }
             }
             final Map<Path, Promotion.Result> results = await(promotions);
             if (isAlone) {
+                final Set<String> warnings = new LinkedHashSet<>();
                 for (final Promotion promotion : promotions.values()) {
-                    promotion.continueAlone();
+                    warnings.add(promotion.continueAlone());
                 }
-                console().error("warning: " + StreamStatus.ALONE_WARNING);
+                warnings.forEach(warning -> console().error("warning: " + warning));
             }
             final long startNs = System.nanoTime();
             promotions.forEach(

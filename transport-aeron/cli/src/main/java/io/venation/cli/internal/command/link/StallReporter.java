@@ -7,6 +7,7 @@ import io.venation.journal.internal.Watermark;
 import io.venation.link.Acknowledgement;
 import io.venation.link.SiteStatus;
 import io.venation.link.StreamStatus;
+import io.venation.link.internal.site.OneDisk;
 import io.venation.link.internal.site.SiteLocks;
 import io.venation.link.internal.write.Originals;
 import java.io.IOException;
@@ -116,7 +117,7 @@ final class StallReporter implements AutoCloseable {
             }
         }
         if (followsSet && sites.stream().noneMatch(site -> site.connection().state() == SiteStatus.State.STREAMING)) {
-            report(StreamStatus.remedyWithoutPeer(directory));
+            report(OneDisk.advice(directory, state));
         }
     }
 

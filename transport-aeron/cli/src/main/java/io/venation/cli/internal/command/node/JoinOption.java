@@ -19,6 +19,8 @@ final class JoinOption {
     /** Matches a join line, also a damaged one, which no message may repeat as the name of a file. */
     private static final Pattern LINE = Pattern.compile("(?s)[^/]*:\\d+/.*|.*(-\\w{4}){2}/\\p{XDigit}{8,}\\s*");
 
+    private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1$");
+
     private static final Pattern RETURN = Pattern.compile("\r");
 
     @Spec(Spec.Target.MIXEE)
@@ -63,7 +65,7 @@ final class JoinOption {
         while (line != null && line.isComment()) {
             line = text.next();
         }
-        return parse(line == null ? "" : line.text(), name + ": ");
+        return parse(line == null ? "" : QUOTED.matcher(line.text().strip()).replaceFirst("$2"), name + ": ");
     }
 
     private Invitation parse(final String line, final String source) {

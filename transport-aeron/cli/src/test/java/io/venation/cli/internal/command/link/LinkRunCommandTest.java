@@ -14,6 +14,8 @@ import io.venation.cli.internal.text.StatusJson;
 import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SavedTail;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.Watermark;
 import io.venation.metrics.Metric;
@@ -75,6 +77,32 @@ final class LinkRunCommandTest {
         } finally {
             connection.disconnect();
         }
+    }
+
+    @Test
+    void shouldListANamedPeerOnceAfterItsRestart() throws Exception {
+        final JournalCommands a = add("a", "orders");
+        final JournalCommands b = add("b", "orders");
+        try (Threaded _ = start("b", " --name b")) {
+            for (final String message : List.of("one", "two")) {
+                try (Threaded first = start("a", " --name a --create")) {
+                    first.waitFor(() -> code("a", "/original") == 200);
+                    a.write(SAFE, message);
+                    try (JournalControl control = JournalControl.open(folder.resolve("b/orders"))) {
+                        assertEquals(
+                                List.of("a"),
+                                control.peers().stream().map(PeerStatus::name).toList(),
+                                b.out("status"));
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldNameTheTailsBeforeADeletion() throws IOException {
+        final Path tail = Files.createDirectory(SavedTail.path(folder, 1));
+        assertContains(tail + "? [y/N]", LinkDeleteCommand.question(folder, false));
     }
 
     @Test

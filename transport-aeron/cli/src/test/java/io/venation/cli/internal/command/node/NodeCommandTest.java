@@ -102,7 +102,7 @@ final class NodeCommandTest {
                 "b",
                 addressB,
                 "--join",
-                joinFile("\uFEFF# from a\r\n\r\n" + invited.out().strip() + " \r\n"));
+                joinFile("\uFEFF# from a\r\n\r\n'" + invited.out().strip() + "' \r\n"));
         b.waitFor(() -> aliveCount("a") == 2 && aliveCount("b") == 2);
     }
 

@@ -1,0 +1,57 @@
+package io.venation.link.internal.site;
+
+import io.venation.journal.internal.Members;
+import io.venation.journal.internal.SiteState;
+import io.venation.link.StreamStatus;
+import java.nio.file.Path;
+
+/** Tells the operator how an original can continue without its peers. With an arbiter that works, {@code --min-in-sync} decides that. */
+public final class OneDisk {
+    private static final String RESTART = "To continue on one disk, start the original with --min-in-sync 1";
+
+    private OneDisk() {}
+
+    /** Returns the advice for an original whose peers are absent. */
+    public static String advice(final Path directory, final SiteState state) {
+        final Members members = state.members;
+        final String alone = "If no peer has taken the stream over, you can continue on one disk until one is back:"
+                + " venation link promote --force --alone " + directory;
+        if (members == null) {
+            return alone + ". If a peer is gone for good, remove its --peer, and run: venation link forget " + directory
+                    + " SITE";
+        }
+        if (!members.health().problem().isEmpty()) {
+            return alone;
+        }
+        if (members.minimum() > 1) {
+            return "Start another site. " + RESTART;
+        }
+        return lacksRecord(state) ? alone : "This site continues on one disk when the silent sites have left the set";
+    }
+
+    /** Returns why a running site would end {@code --alone} at once and without an effect, or null. */
+    static String refusal(final SiteState state) {
+        return hasMinimum(state) && state.members.health().problem().isEmpty() && !lacksRecord(state)
+                ? "--alone has no effect, because the arbiter works and the site runs with --min-in-sync "
+                        + state.members.minimum() + ". " + RESTART + ". To take the stream over, leave out --alone"
+                : null;
+    }
+
+    /** Returns the warning for an original that is alone. */
+    public static String warning(final SiteState state) {
+        return StreamStatus.ALONE_WARNING
+                + (hasMinimum(state)
+                        ? ", or as soon as the arbiter has recorded this site. Then --min-in-sync counts again"
+                        : "");
+    }
+
+    private static boolean hasMinimum(final SiteState state) {
+        return state.members != null && state.members.minimum() > 1;
+    }
+
+    /** {@code --alone} lets such an original write the record without the answers of its peers. */
+    private static boolean lacksRecord(final SiteState state) {
+        return state.role().leads()
+                && (state.members.size() == 0 || !state.members.health().isMember());
+    }
+}
