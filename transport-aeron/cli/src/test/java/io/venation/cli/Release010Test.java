@@ -79,7 +79,7 @@ class Release010Test {
     }
 
     private void assertRestores(final Path store, final String target) throws IOException {
-        run("snapshot", "restore", "--store", store, "monday", folder.resolve(target));
+        run("snapshot", "restore", "--keep-modes", "--store", store, "monday", folder.resolve(target));
         TreeComparison.assertSameContents(source, folder.resolve(target), target);
         assertEquals(0700, (int) Files.getAttribute(folder.resolve(target), "unix:mode") & 07777, "no recorded mode");
     }

@@ -89,7 +89,7 @@ final class StoredArbiterTest {
     @Test
     void shouldKeepTheOriginalAndRememberTheDeletedStream() throws Exception {
         try (Etcd etcd = restoreArbiter()) {
-            assertEquals("deleted\n", folder.output("link read ./stale/streams/gone"));
+            assertEquals("deleted\n", folder.output("link read ./stale/streams/gone --unacknowledged"));
             Files.move(path.resolve("stale/streams/gone"), path.resolve("a/streams/gone"));
             sites.run("a", "--all-in ./a/streams --min-in-sync 1 --arbiter " + etcd.url());
             sites.run("b", "--all-in ./b/streams --min-in-sync 1 --arbiter " + etcd.url());

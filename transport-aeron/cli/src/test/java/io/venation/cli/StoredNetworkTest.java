@@ -86,7 +86,7 @@ final class StoredNetworkTest {
         }
         final String store = " --dir ./d --store " + nodes.getLast().address();
         folder.await("snapshot create tuesday ./command.members" + store);
-        folder.output("snapshot restore monday ./restored" + store);
+        folder.output("snapshot restore monday ./restored --keep-modes" + store);
         folder.assertCopy("restored");
         assertEquals(Files.readString(path.resolve("command.members")), folder.output("store cat tuesday" + store));
     }

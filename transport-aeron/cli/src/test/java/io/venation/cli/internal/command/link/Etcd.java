@@ -59,7 +59,7 @@ public final class Etcd implements AutoCloseable {
         final ProcessBuilder builder = new ProcessBuilder(("etcd --data-dir data --listen-peer-urls " + peerAddress
                         + " --initial-advertise-peer-urls " + peerAddress + " --initial-cluster default=" + peerAddress)
                 .split(" "));
-        for (final String setting : fromGuide(hasTls ? "ETCD_.*" : "ETCD_\\w+_URLS=.*")) {
+        for (final String setting : fromGuide(hasTls ? "ETCD_\\w+=.*" : "ETCD_\\w+_URLS=.*")) {
             builder.environment().put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
         }
         process = builder.directory(folder.toFile())

@@ -163,7 +163,7 @@ final class FromAeronTest extends StockDriverTest {
     private static void failOver(final Path directory) {
         assertEquals(
                 0,
-                CommandRun.of("link", "promote", directory.toString(), "--force")
+                CommandRun.of("link", "promote", directory.toString(), "--force", "--alone")
                         .exitCode());
     }
 

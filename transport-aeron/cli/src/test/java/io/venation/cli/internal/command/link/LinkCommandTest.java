@@ -149,7 +149,7 @@ final class LinkCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"30m, 1GB, 30min", "7d, 30M, 30MB", "7d, 8d, ", "30min, 30MB, ", "1h30m, 90min, "})
+    @CsvSource({"30m, 1GB, 30min", "30M, 7d, 30MB", "7d, 8d, ", "30min, 30MB, ", "1h30m, 90min, "})
     void shouldRefuseAnAmbiguousRetention(final String inFile, final String typed, final String problem)
             throws Exception {
         final Path config = Files.writeString(folder.resolve("link.properties"), "keep=" + inFile);
@@ -363,7 +363,7 @@ final class LinkCommandTest {
             assertTrue(outcome.err().contains("has another history"), outcome::toString);
             source.interrupt();
         }
-        assertEquals(0, linkWithInput(bytes(20), "write", other).exitCode(), "it has become no copy");
+        assertEquals(0, linkWithInput(bytes(20), "write", other, "--acknowledge", "durable").exitCode(), "it has become no copy");
     }
 
     private static Forked start(final String... args) throws Exception {
