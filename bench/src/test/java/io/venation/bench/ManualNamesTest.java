@@ -75,6 +75,7 @@ final class ManualNamesTest {
                     "--sun-misc-unsafe-memory-access --tag --vfs-cache-mode pg_recvlogical pg_rewind pg_wal",
                     "AeronStat driverAgentInvoker reservedValue resourceLingerDurationNs",
                     "Containerfile dependencyManagement ETag Host JAVA_HOME KiB OPTIONS Range SIGTERM VmHWM",
+                    "ETCD_CLIENT_CERT_AUTH ETCD_TRUSTED_CA_FILE fsGroup STREAM tcp_diag udp_diag",
                     "Drill OrderService TagExample")
             .split(" "));
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.FreePort;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,9 +31,7 @@ final class StoppedProcessTest {
         final Path tree = Files.createDirectory(folder.resolve("tree"));
         Files.writeString(tree.resolve("file"), "content");
         final Path endless = folder.resolve("endless");
-        try (RandomAccessFile file = new RandomAccessFile(endless.toFile(), "rw")) {
-            file.setLength(1L << 40);
-        }
+        EndlessFile.create(endless);
         final Path store = folder.resolve("store");
         create(store, "one", tree);
         final Path replica = folder.resolve("replica");

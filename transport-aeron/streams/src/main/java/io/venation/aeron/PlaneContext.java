@@ -2,6 +2,7 @@ package io.venation.aeron;
 
 import io.aeron.Aeron;
 import io.aeron.driver.ThreadingMode;
+import io.venation.aeron.internal.socket.LocalUsers;
 import io.venation.frame.internal.C768Schedule;
 import io.venation.message.MessageLimits;
 import io.venation.receipt.Suite;
@@ -52,7 +53,7 @@ public final class PlaneContext implements Cloneable {
     /** System property of {@link #claimDeadlineNs()}. */
     public static final String CLAIM_DEADLINE_PROPERTY = "venation.claim.deadline";
     /** System property of {@link #isOpen()}. */
-    public static final String OPEN_PROPERTY = "venation.open";
+    public static final String OPEN_PROPERTY = LocalUsers.OPEN_PROPERTY;
     /** System property of {@link #closeTimeoutNs()}. */
     public static final String CLOSE_TIMEOUT_PROPERTY = "venation.close.timeout";
 

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.cli.CommandRun;
+import io.venation.cli.EndlessFile;
 import io.venation.cli.Forked;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,9 +37,7 @@ class TerminalTest {
     void shouldCleanUpAfterCtrlC(final int times, final String command) throws Exception {
         final Path source = folder.resolve("endless");
         final Path target = folder.resolve("target");
-        try (RandomAccessFile file = new RandomAccessFile(source.toFile(), "rw")) {
-            file.setLength(1L << 40);
-        }
+        EndlessFile.create(source);
         final String[] arguments = command.replace("SOURCE", source.toString())
                 .replace("TARGET", target.toString())
                 .split(" ");

@@ -4,7 +4,6 @@ import io.aeron.Aeron;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.driver.Configuration;
-import io.venation.aeron.PlaneContext;
 import io.venation.aeron.internal.socket.LocalUsers;
 import io.venation.internal.CallGate;
 import io.venation.security.internal.DatagramCipher;
@@ -45,7 +44,7 @@ public final class NetworkPaths implements AutoCloseable {
     private final Map<Integer, PathSocket> sockets = new ConcurrentHashMap<>();
 
     private final LocalUsers localUsers = new LocalUsers(
-            Boolean.getBoolean(PlaneContext.OPEN_PROPERTY),
+            Boolean.getBoolean(LocalUsers.OPEN_PROPERTY),
             LocalUsers.REMEDY,
             LoggerFactory.getLogger(LocalUsers.class)::warn);
 

@@ -17,6 +17,9 @@ import java.util.function.IntSupplier;
  * A driver that also listens makes no such exception.
  */
 public final class LocalUsers {
+    /** The system property that opens a driver. */
+    public static final String OPEN_PROPERTY = "venation.open";
+
     /** For the sockets of a driver. */
     public static final String REMEDY = "Give --keys DIR or --open to both ends. In Java, use keys or set isOpen";
 

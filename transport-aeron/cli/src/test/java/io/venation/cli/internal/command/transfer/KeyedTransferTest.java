@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.venation.aeron.FreePort;
 import io.venation.aeron.RelayedLine;
 import io.venation.cli.CommandRun;
+import io.venation.cli.EndlessFile;
 import io.venation.cli.Forked;
 import io.venation.cli.StoreFrames;
 import io.venation.cli.TestNode;
@@ -15,7 +16,6 @@ import io.venation.frame.LatticeFrame;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.journal.JournalControl;
 import io.venation.security.Relay;
-import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -184,9 +184,7 @@ final class KeyedTransferTest {
         removed.trust("site-b", receiver);
         receiver.trust("removed", removed, "--allow", "send:" + inbox);
         final Path endless = folder.resolve("endless");
-        try (RandomAccessFile large = new RandomAccessFile(endless.toFile(), "rw")) {
-            large.setLength(1L << 40);
-        }
+        EndlessFile.create(endless);
         try (Forked send = removed.start("send", endless.toString(), "--to", ADDRESS)) {
             send.waitFor(() -> Files.exists(inbox) && inbox.toFile().list().length > 1);
             receiver.keys("remove", "removed");

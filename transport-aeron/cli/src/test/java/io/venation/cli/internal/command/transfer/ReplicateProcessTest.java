@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.CommandRun;
+import io.venation.cli.EndlessFile;
 import io.venation.cli.Forked;
 import io.venation.transfer.TestTree;
 import io.venation.transfer.TreeComparison;
@@ -251,10 +252,7 @@ final class ReplicateProcessTest {
     @Tag("nightly")
     void shouldRemoveWhatAKilledProcessHasLeft() throws Exception {
         Files.createDirectory(source);
-        try (java.io.RandomAccessFile file =
-                new java.io.RandomAccessFile(source.resolve("endless").toFile(), "rw")) {
-            file.setLength(1L << 40);
-        }
+        EndlessFile.create(source.resolve("endless"));
         final Path evidence = Files.createDirectory(folder.resolve("evidence"));
         final String[] arguments = {
             "replicate",

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
+import io.venation.cli.EndlessFile;
 import io.venation.cli.Forked;
 import io.venation.cli.Threaded;
 import io.venation.transfer.TestTree;
@@ -139,10 +140,7 @@ final class SendReceiveProcessTest {
         final int port = FreePort.find();
         final int otherPort = FreePort.find();
         Files.createDirectory(source);
-        try (java.io.RandomAccessFile file =
-                new java.io.RandomAccessFile(source.resolve("endless").toFile(), "rw")) {
-            file.setLength(1L << 40);
-        }
+        EndlessFile.create(source.resolve("endless"));
         try (Forked killed = receive(port, "127.0.0.1")) {
             try (Forked send = Forked.start(
                             List.of(),
@@ -229,10 +227,7 @@ final class SendReceiveProcessTest {
     void shouldRemoveEverythingWhenReceiveIsInterrupted() throws Exception {
         final int port = FreePort.find();
         Files.createDirectory(source);
-        try (java.io.RandomAccessFile file =
-                new java.io.RandomAccessFile(source.resolve("endless").toFile(), "rw")) {
-            file.setLength(1L << 40);
-        }
+        EndlessFile.create(source.resolve("endless"));
         try (Forked receive = receive(port, "127.0.0.1");
                 Forked send = Forked.start(
                         List.of(),
@@ -260,10 +255,7 @@ final class SendReceiveProcessTest {
     void shouldRemoveEverythingWhenSendIsInterrupted() throws Exception {
         final int port = FreePort.find();
         Files.createDirectory(source);
-        try (java.io.RandomAccessFile file =
-                new java.io.RandomAccessFile(source.resolve("endless").toFile(), "rw")) {
-            file.setLength(1L << 40);
-        }
+        EndlessFile.create(source.resolve("endless"));
         try (Threaded receive = receiveHere(port, "127.0.0.1");
                 Forked send =
                         Forked.start(List.of(), Map.of(), "send", source.toString(), "--to", "127.0.0.1:" + port)) {
