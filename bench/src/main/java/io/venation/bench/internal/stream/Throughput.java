@@ -27,7 +27,7 @@ public final class Throughput {
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final long START_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long QUIET_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long DRAIN_NS = TimeUnit.MILLISECONDS.toNanos(30);
     private static final long SILENCE_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final Map<String, Supplier<FrameWay>> ways = new LinkedHashMap<>();
@@ -85,21 +85,12 @@ public final class Throughput {
             sending.get(); // also after a failure, because the caller closes the transport
         }
         // A plane reports unread frames at its close.
-        threads.onReceiver(() -> drain(frames)).get();
+        threads.onReceiver(() -> window(frames::receive, System.nanoTime(), DRAIN_NS)).get();
         return new Window(
                 received.frames,
                 received.elapsedNs,
                 sending.get().allocatedBytes + received.allocatedBytes,
                 sending.get().cpuNs + received.cpuNs);
-    }
-
-    /** Receives until no frame has arrived for a moment. Returns the number of frames. */
-    private static long drain(final FrameWay frames) {
-        long total = 0;
-        for (long count = 1; count > 0; total += count) {
-            count = window(frames::receive, System.nanoTime(), QUIET_NS).frames;
-        }
-        return total;
     }
 
     /**
