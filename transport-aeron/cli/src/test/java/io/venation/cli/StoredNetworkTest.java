@@ -66,7 +66,8 @@ final class StoredNetworkTest {
     /** The nodes find each other only at their recorded ports. No other test chooses these. */
     private void launch(final String name, final UnaryOperator<NodeContext> options) throws IOException {
         final NodeDirectory directory = NodeDirectory.withoutPassword(path.resolve(name));
-        nodes.add(VenationNode.launch(options.apply(new NodeContext(directory).manualLedgerMembers()
+        nodes.add(VenationNode.launch(options.apply(new NodeContext(directory)
+                .manualLedgerMembers()
                 .listen(name.equals("guest") ? FreePort.findAddress() : directory.address())
                 .statusFormat(status -> NodeStatusText.of(status, _ -> {})))));
     }

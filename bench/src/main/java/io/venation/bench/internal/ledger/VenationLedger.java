@@ -137,7 +137,8 @@ final class VenationLedger implements MeasuredLedger {
     private static VenationNode node(
             final Path directory, final String address, final String joinLine, final boolean hasMap)
             throws IOException {
-        return VenationNode.launch(new NodeContext(NodeDirectory.withoutPassword(directory)).manualLedgerMembers()
+        return VenationNode.launch(new NodeContext(NodeDirectory.withoutPassword(directory))
+                .manualLedgerMembers()
                 .listen(address)
                 .invitation(joinLine.isEmpty() ? null : Invitation.parse(joinLine))
                 .ledger(store -> hasMap ? new OrderedMap(store) : new Nothing(new OrderedMap(store)))

@@ -85,7 +85,8 @@ public final class Throughput {
             sending.get(); // also after a failure, because the caller closes the transport
         }
         // A plane reports unread frames at its close.
-        threads.onReceiver(() -> window(frames::receive, System.nanoTime(), DRAIN_NS)).get();
+        threads.onReceiver(() -> window(frames::receive, System.nanoTime(), DRAIN_NS))
+                .get();
         return new Window(
                 received.frames,
                 received.elapsedNs,

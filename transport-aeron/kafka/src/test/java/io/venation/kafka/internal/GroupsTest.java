@@ -123,8 +123,9 @@ final class GroupsTest extends SingleSite {
         try (Admin admin = broker.admin()) {
             for (final int length : new int[] {4_096, 16, 4_000}) {
                 for (final String name : names) {
-                    final Map<TopicPartition, OffsetAndMetadata> offsets =
-                            Map.of(Broker.PARTITION, new OffsetAndMetadata(1, Optional.of(LeaderEpochs.FIRST), "m".repeat(length)));
+                    final Map<TopicPartition, OffsetAndMetadata> offsets = Map.of(
+                            Broker.PARTITION,
+                            new OffsetAndMetadata(1, Optional.of(LeaderEpochs.FIRST), "m".repeat(length)));
                     admin.alterConsumerGroupOffsets(name, offsets).all().get();
                     assertEquals(
                             offsets,

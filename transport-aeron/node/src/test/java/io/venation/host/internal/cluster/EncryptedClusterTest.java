@@ -190,7 +190,8 @@ final class EncryptedClusterTest {
 
         private void launch(final Invitation invitation) throws IOException {
             node = VenationNode.launch(new NodeContext(
-                            new NodeDirectory(directory, new KeyDirectory(directory.resolve("keys"), new char[0]))).manualLedgerMembers()
+                            new NodeDirectory(directory, new KeyDirectory(directory.resolve("keys"), new char[0])))
+                    .manualLedgerMembers()
                     .listen("127.0.0.1:" + port)
                     .address("127.0.0.1:" + linePort)
                     .invitation(invitation));

@@ -97,7 +97,8 @@ final class GuestTest {
     }
 
     private VenationNode launchPublic() throws IOException {
-        final NodeContext context = new NodeContext(directory("public")).manualLedgerMembers()
+        final NodeContext context = new NodeContext(directory("public"))
+                .manualLedgerMembers()
                 .listen("127.0.0.1:" + FreePort.find(5))
                 .store()
                 .admitGuests();

@@ -90,7 +90,8 @@ final class DistributedCAMTest {
     @BeforeEach
     void launch() throws IOException {
         final KeyDirectory keys = new KeyDirectory(NodeDirectory.keysIn(folder), new char[0]);
-        node = VenationNode.launch(new NodeContext(new NodeDirectory(folder, keys)).manualLedgerMembers()
+        node = VenationNode.launch(new NodeContext(new NodeDirectory(folder, keys))
+                .manualLedgerMembers()
                 .listen("127.0.0.1:" + FreePort.find(PORT_COUNT))
                 .store()
                 .onError(errors::add));
@@ -308,7 +309,8 @@ final class DistributedCAMTest {
         final Digest root = HolderNodes.put(node, contents);
         final Path directory = folder.resolve("silent");
         final KeyDirectory keys = new KeyDirectory(NodeDirectory.keysIn(directory), new char[0]);
-        try (VenationNode silent = VenationNode.launch(new NodeContext(new NodeDirectory(directory, keys)).manualLedgerMembers()
+        try (VenationNode silent = VenationNode.launch(new NodeContext(new NodeDirectory(directory, keys))
+                .manualLedgerMembers()
                 .listen("127.0.0.1:" + FreePort.find(PORT_COUNT))
                 .invitation(node.invite(TimeUnit.HOURS.toMillis(1)))
                 .onError(errors::add))) { // without a store, it does not answer

@@ -82,7 +82,8 @@ public abstract class HolderNodes {
     }
 
     NodeContext withoutStore(final int number, final Invitation invitation) throws IOException {
-        return new NodeContext(directory(number)).manualLedgerMembers()
+        return new NodeContext(directory(number))
+                .manualLedgerMembers()
                 .listen("127.0.0.1:" + FreePort.find(PORT_COUNT))
                 .invitation(invitation)
                 .ledger()

@@ -86,7 +86,8 @@ final class LedgerCommandTest {
     /** Starts a node in this process. */
     private VenationNode launch(final String name, final String address, final boolean hasLedger) throws IOException {
         final NodeContext context = new NodeContext(
-                        new NodeDirectory(path(name), new KeyDirectory(NodeDirectory.keysIn(path(name)), new char[0]))).manualLedgerMembers()
+                        new NodeDirectory(path(name), new KeyDirectory(NodeDirectory.keysIn(path(name)), new char[0])))
+                .manualLedgerMembers()
                 .listen(address)
                 .statusFormat(status -> NodeStatusText.of(status, samples -> {}))
                 .invitation(nodes.isEmpty() ? null : Invitation.parse(invite("a")));

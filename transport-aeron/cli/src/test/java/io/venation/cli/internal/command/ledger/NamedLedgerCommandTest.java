@@ -70,7 +70,8 @@ final class NamedLedgerCommandTest {
     private VenationNode launch(final String name, final String address) throws IOException {
         final Path path = folder.resolve(name);
         nodes.add(VenationNode.launch(
-                new NodeContext(new NodeDirectory(path, new KeyDirectory(NodeDirectory.keysIn(path), new char[0]))).manualLedgerMembers()
+                new NodeContext(new NodeDirectory(path, new KeyDirectory(NodeDirectory.keysIn(path), new char[0])))
+                        .manualLedgerMembers()
                         .listen(address)
                         .statusFormat(status -> NodeStatusText.of(status, samples -> {}))
                         .invitation(

@@ -363,7 +363,11 @@ final class LinkCommandTest {
             assertTrue(outcome.err().contains("has another history"), outcome::toString);
             source.interrupt();
         }
-        assertEquals(0, linkWithInput(bytes(20), "write", other, "--acknowledge", "durable").exitCode(), "it has become no copy");
+        assertEquals(
+                0,
+                linkWithInput(bytes(20), "write", other, "--acknowledge", "durable")
+                        .exitCode(),
+                "it has become no copy");
     }
 
     private static Forked start(final String... args) throws Exception {

@@ -52,7 +52,8 @@ final class NodeDrainCommandTest {
         final Path directory = folder.resolve(String.valueOf(nodes.size()));
         final Invitation invitation = nodes.isEmpty() ? null : nodes.getFirst().invite(TimeUnit.HOURS.toMillis(1));
         nodes.add(VenationNode.launch(new NodeContext(
-                        new NodeDirectory(directory, new KeyDirectory(NodeDirectory.keysIn(directory), new char[0]))).manualLedgerMembers()
+                        new NodeDirectory(directory, new KeyDirectory(NodeDirectory.keysIn(directory), new char[0])))
+                .manualLedgerMembers()
                 .listen("127.0.0.1:" + FreePort.find(PORT_COUNT))
                 .invitation(invitation)
                 .statusFormat(status -> NodeStatusText.of(status, samples -> {}))
