@@ -130,7 +130,7 @@ public final class PeerFilter {
 
     /** Returns whether the system does not even show this socket. Otherwise a destination without a socket has just not started. */
     private boolean isBlind(final InetSocketAddress peer) {
-        return users.udp(peer, local(peer)).getAsInt() == SocketOwners.NONE;
+        return users.udp(/* local= */ peer, /* peer= */ local(peer)).getAsInt() == SocketOwners.NONE;
     }
 
     private InetSocketAddress local(final InetSocketAddress peer) {
