@@ -65,6 +65,7 @@ final class OtherAccountTest {
             try (Forked sink = Forked.start(AS_OTHER_USER, Map.of(), "link", "sink", address, copy, "--page=0")) {
                 sink.waitFor(
                         () -> sink.err().contains("belongs to user 0, not to user 54321. Give --keys DIR or --open"));
+                stop(sink);
             }
         }
     }
@@ -79,6 +80,14 @@ final class OtherAccountTest {
             final CommandRun run = CommandRun.of("send", file.toString(), "--to", address);
             assertEquals(0, run.exitCode(), run::toString);
             assertEquals("text", Files.readString(inbox.resolve("note")));
+            stop(receiver);
         }
+    }
+
+    /** No later command removes the shared memory of another user's killed process. */
+    private static void stop(final Forked command) throws Exception {
+        command.signal("TERM");
+        command.outcome();
+        assertEquals(0, command.driverDirectories());
     }
 }
