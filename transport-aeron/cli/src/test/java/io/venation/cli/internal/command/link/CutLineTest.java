@@ -39,7 +39,7 @@ final class CutLineTest {
     private static final int[] CUTS_MS = {300, 7_000, 100, 1_000, 15_000, 3_000, 30_000};
     private static final String SOURCE = "10.79.1.2:40914";
     private static final String STATUS =
-            "(?s).*copy +streaming .* 0 frames +[\\d.]+ ms, [\\d.]+ % lost, \\d+ of \\d+ Mbit/s.*";
+            "(?s).*copy +streaming .* 0 frames +[\\d.]+ ms, [\\d.]+ % lost, [\\d,]+ of [\\d,]+ Mbit/s.*";
     private static final int BLOCK_LENGTH = 500_000;
     private static final int BLOCKS_PER_CUT = 6;
 
