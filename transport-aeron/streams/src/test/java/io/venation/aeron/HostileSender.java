@@ -3,6 +3,7 @@ package io.venation.aeron;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.venation.tuning.Profile;
 import java.io.IOException;
@@ -58,6 +59,21 @@ final class HostileSender implements AutoCloseable {
                 .mtuLength(mtuLength)
                 .ttl(0);
         send(SetupFlyweight.HEADER_LENGTH);
+    }
+
+    /** Waits for the number that a receiver without keys wants back. */
+    long challenge() throws IOException {
+        return new RttMeasurementFlyweight(receive(HeaderFlyweight.HDR_TYPE_RTTM)).echoTimestampNs();
+    }
+
+    void answer(final long number) throws IOException {
+        final RttMeasurementFlyweight answer = new RttMeasurementFlyweight(bytes);
+        answer.version(HeaderFlyweight.CURRENT_VERSION)
+                .flags((short) 0)
+                .headerType(HeaderFlyweight.HDR_TYPE_RTTM)
+                .frameLength(RttMeasurementFlyweight.HEADER_LENGTH);
+        answer.sessionId(sessionId).streamId(streamId).echoTimestampNs(number);
+        send(RttMeasurementFlyweight.HEADER_LENGTH);
     }
 
     /** Writes a header into the datagram. It need not match the data that follows. */

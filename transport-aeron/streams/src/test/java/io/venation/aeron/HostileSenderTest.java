@@ -77,6 +77,7 @@ final class HostileSenderTest {
 
     private void launch(final ReceiveLimits limits) throws Exception {
         subscribe(LatticePlane.launch(new PlaneContext()
+                .isOpen(true) // a hostile sender answers nothing
                 .termLength(TestStream.TERM_LENGTH)
                 .receiveLimits(limits)
                 .errorHandler(errors::add)));

@@ -16,6 +16,7 @@ import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
 import io.venation.aeron.internal.congestion.LineRate;
 import io.venation.aeron.internal.congestion.LineReport;
+import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -57,6 +58,7 @@ final class LineEndsTest {
     static void launch() throws IOException {
         System.setProperty(LineOptions.LOOPBACK_PROPERTY, "true");
         driver = EmbeddedDriver.launch(LineOptions.ofProperties(), EmbeddedDriver.LINE_SILENCE_NS);
+        NetworkPaths.of(driver.aeron()).localUsers().isOpen(true); // the hostile sender answers nothing
     }
 
     @AfterAll
@@ -145,6 +147,7 @@ final class LineEndsTest {
                 Subscription subscription =
                         own.aeron().addSubscription("aeron:udp?endpoint=127.0.0.1:" + target.getPort(), 7);
                 HostileSender sender = new HostileSender("127.0.0.1", target, 7)) {
+            NetworkPaths.of(own.aeron()).localUsers().isOpen(true);
             sender.setup();
             sender.receive(HeaderFlyweight.HDR_TYPE_SM);
             Turns.until(subscription::isConnected);

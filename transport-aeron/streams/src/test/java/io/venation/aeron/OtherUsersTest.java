@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.aeron.Image;
 import io.aeron.Publication;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.aeron.internal.socket.FakeOwners;
 import io.venation.transfer.Turns;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -66,6 +69,25 @@ final class OtherUsersTest {
                 Turns.until(() -> own.poll((_, _, _, _) -> {}, 1) == 1);
             }
             assertFalse(foreign.isConnected());
+        }
+    }
+
+    /** The sender of the first session stands for one that has forged its address, and so cannot see the answers. */
+    @Test
+    void shouldBeginAStreamOnlyIfItsSenderReceivesAtItsAddress() throws Exception {
+        try (LatticePlane plane = launch(false);
+                HostileSender sender = new HostileSender("127.0.0.1", new InetSocketAddress("127.0.0.1", port), 1)) {
+            final Subscription subscription = plane.aeron().addSubscription(UDP + port, 1);
+            sender.setup();
+            sender.answer(sender.challenge() + 1);
+            sender.sessionId++;
+            sender.setup();
+            sender.answer(sender.challenge());
+
+            Turns.until(subscription::isConnected);
+            assertEquals(
+                    List.of(sender.sessionId),
+                    subscription.images().stream().map(Image::sessionId).toList());
         }
     }
 

@@ -91,6 +91,7 @@ final class SocketPollTest {
             aeron.addSubscription("aeron:udp?endpoint=127.0.0.1:" + target.getPort(), 1);
             final SocketPoll poll = poll(idle);
             sender.setup();
+            sender.answer(sender.challenge());
             Turns.until(poll::driverSleeps);
 
             waiting.addAll(List.of(SOURCE, SOURCE));

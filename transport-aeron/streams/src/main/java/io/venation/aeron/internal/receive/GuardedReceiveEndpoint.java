@@ -53,7 +53,7 @@ import org.agrona.concurrent.status.AtomicCounter;
  *     ReceiveMemory}), or more than is free;
  * <li>data that is malformed, or that would change received data ({@link ImageGuard});
  * <li>datagrams that no peer has encrypted, if the channel requires keys;
- * <li>datagrams of other users of this machine, if it does not ({@link PeerFilter});
+ * <li>datagrams of other users of this machine, if it does not ({@link PeerFilter}, {@link HeldSetups});
  * <li>data from an address or a peer other than the one that announced the stream;
  * <li>more than {@value #ASK_LIMIT} datagrams per second of unknown streams from one address. Aeron asks the sender of
  *     each such stream to announce it, and remembers the stream for a second.
@@ -96,6 +96,8 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
 
     /** By the index of the destination. An encrypted endpoint uses none. */
     private final Int2ObjectHashMap<PeerFilter> filters = new Int2ObjectHashMap<>();
+
+    private final HeldSetups held = new HeldSetups();
 
     /** False after the one attempt, and in the driver of a node. */
     private boolean mayOpenBatch;
@@ -288,6 +290,10 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         return cipher != null && hasDestinationControl();
     }
 
+    private boolean checksUsers() {
+        return cipher == null && !guard.paths().localUsers().isOpen();
+    }
+
     /** Aeron calls this for each datagram before everything else. */
     @Override
     public boolean isValidFrame(final UnsafeBuffer datagram, final int length) {
@@ -306,7 +312,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     /** Sends a message to all sources of an image. */
     @Override
     protected void send(final ByteBuffer message, final int length, final ImageConnection[] connections) {
-        if (!isGroup()) {
+        if (!isGroup() && !(hasDestinationControl() && checksUsers())) {
             super.send(message, length, connections);
             return;
         }
@@ -321,7 +327,9 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     protected void send(
             final ByteBuffer message, final int length, final int transportIndex, final InetSocketAddress address) {
         if (!isGroup()) {
-            super.send(message, length, transportIndex, address);
+            if (!hasDestinationControl() || filters.get(transportIndex).maySend(address)) {
+                super.send(message, length, transportIndex, address);
+            }
             return;
         }
         final ByteBuffer encrypted = cipher.encryptAnswer(message, address);
@@ -354,7 +362,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             return length;
         }
         if (cipher == null) {
-            return write(message, address);
+            return filters.get(0).maySend(address) ? write(message, address) : length;
         }
         final ByteBuffer encrypted = cipher.encryptAnswer(message, address);
         if (encrypted == null) {
@@ -515,6 +523,15 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             onSetupMessage(header, buffer, length - DatagramLayout.OVERHEAD, cipher.source(source), transportIndex);
             return;
         }
+        begin(header, length, source, transportIndex, !checksUsers() || isMulticast());
+    }
+
+    private void begin(
+            final SetupFlyweight header,
+            final int length,
+            final InetSocketAddress source,
+            final int transportIndex,
+            final boolean isSourceTrue) {
         if (cipher == null && !filters.get(transportIndex).mayBegin(source)) {
             return;
         }
@@ -549,8 +566,11 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
                     source,
                     "the shared memory in " + context.aeronDirectoryName()
                             + (context.aeronDirectory().exists() ? " is full" : " was removed"));
+        } else if (refusal == null && image == null && !isSourceTrue) {
+            sendRttMeasurement(
+                    transportIndex, source, header.sessionId(), header.streamId(), held.hold(header, source), 0, true);
         } else if (refusal == null) {
-            super.onSetupMessage(header, buffer, length, source, transportIndex);
+            super.onSetupMessage(header, header, length, source, transportIndex);
         } else if (image == null) {
             refuse(source, refusal);
         } // else the sender repeats the announcement of a stream that has its memory
@@ -636,6 +656,8 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         final ImageGuard image = images.get(Hashing.compoundKey(header.streamId(), header.sessionId()));
         if (image != null && isFrom(image, source)) {
             super.onRttMeasurement(header, buffer, length, source, transportIndex);
+        } else if (image == null && held.take(header.echoTimestampNs()) instanceof final HeldSetups.Held first) {
+            begin(first.setup(), SetupFlyweight.HEADER_LENGTH, first.source(), transportIndex, true);
         }
     }
 

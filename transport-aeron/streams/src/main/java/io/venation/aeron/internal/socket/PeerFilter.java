@@ -11,7 +11,8 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Applies {@link LocalUsers} to the peers of one UDP socket without keys. UDP has no connections, so another user can take the port of a
- * peer that has ended. The filter therefore repeats each lookup after {@link #VALID_NS}.
+ * peer that has ended. The filter therefore repeats the lookup in each turn that sends to a peer or begins its stream. Such a user never
+ * learns the random ids of a running stream, so the lookup for received data is valid for {@link #VALID_NS}.
  *
  * <p>One thread. It allocates only for a new peer.
  */
@@ -86,7 +87,8 @@ public final class PeerFilter {
         }
         final long nowNs = clock.nanoTime();
         Peer peer = last != null && last.address.equals(address) ? last : peers.get(address);
-        if (peer == null || nowNs - peer.checkedNs >= VALID_NS) {
+        if (peer == null
+                || nowNs - peer.checkedNs >= (needsSocket && peer.isAdmitted && peer.missCount == 0 ? 1 : VALID_NS)) {
             if ((peer == null || !peer.isAdmitted) && !mayLookUp(nowNs)) {
                 return false;
             }

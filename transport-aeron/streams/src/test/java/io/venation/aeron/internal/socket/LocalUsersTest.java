@@ -112,9 +112,9 @@ final class LocalUsersTest {
             assertFalse(filter.mayBegin(new InetSocketAddress(InetAddress.ofLiteral("192.0.2.1"), 1)));
 
             owners.give(1, SocketOwners.NONE);
-            clock.advance(PeerFilter.VALID_NS);
+            clock.advance(1);
+            assertFalse(filter.maySend(PEER) || filter.mayBegin(PEER));
             assertTrue(filter.mayContinue(PEER));
-            assertFalse(filter.mayBegin(PEER) || filter.maySend(PEER));
 
             for (final int user : List.of(FakeOwners.OTHER, SocketOwners.NONE)) {
                 owners.give(1, user);
