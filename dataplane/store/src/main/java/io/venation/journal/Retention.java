@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the size and the age of a journal. Readers do not start at a message that has reached the age, even if its segment is still there.
+ * Limits the size and the age of a journal. Readers do not deliver a message that has reached the age, even if its segment is still there.
  * If several processes have limits for one journal, each of them applies.
  *
  * <p>The segment of the last durable frame always stays, and so do later ones and

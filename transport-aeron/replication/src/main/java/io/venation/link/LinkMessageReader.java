@@ -11,6 +11,7 @@ import io.venation.link.internal.read.CatchUp;
 import io.venation.link.internal.read.FrameCursor;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.message.ControlledMessageHandler;
+import io.venation.message.ControlledMessageHandler.Action;
 import io.venation.message.MessageHandler;
 import io.venation.message.MessageHeader;
 import io.venation.message.MessageLimits;
@@ -28,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -43,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * <p>One thread. Allocates nothing for a message.
  */
 public final class LinkMessageReader implements AutoCloseable {
-    /** The next message is no longer in the journal, or has never been there. Call {@link #skip()}. */
+    /** The next message has expired, is no longer in the journal, or has never been there. Call {@link #skip()}. */
     public static final int NOT_KEPT = LinkReader.NOT_KEPT;
     /** A frame of the next message is damaged. A running source or sink repairs it: poll again later, or call {@link #skip()}. */
     public static final int DAMAGED = LinkReader.DAMAGED;
@@ -54,6 +56,7 @@ public final class LinkMessageReader implements AutoCloseable {
     private final FrameKernels kernels = Kernels.select();
     private final FrameCursor frames;
     private final Delivery delivery = new Delivery((sessionId, cause) -> onLoss(cause));
+    private final ControlledMessageHandler guard = this::onMessage;
     private final MessageDecoder decoder;
     private final CallGate gate;
     /** Whether the decoder has begun the current frame. */
@@ -63,9 +66,10 @@ public final class LinkMessageReader implements AutoCloseable {
     /** The negative result of the last poll, or 0. */
     private int obstacle;
 
-    /** The messages before this number had expired when the reader was last moved. Later expiry does not overtake a running reader. */
-    private long expiredEnd;
+    /** Null in a controlled poll. */
+    private MessageHandler handler;
 
+    private ControlledMessageHandler controlledHandler;
     private boolean readsExpired;
     private MessageLoss loss;
     private long lostNumber;
@@ -130,7 +134,7 @@ public final class LinkMessageReader implements AutoCloseable {
      */
     public LinkMessageReader readExpired() throws IOException {
         readsExpired = true;
-        if (expiredEnd > 0) {
+        if (Expiry.end(control()) > 0) {
             seekToFirst();
         }
         return this;
@@ -169,26 +173,30 @@ public final class LinkMessageReader implements AutoCloseable {
      */
     public int poll(final MessageHandler handler, final int limit) throws IOException {
         requireIdle();
-        delivery.begin(handler, limit);
-        return deliver();
+        this.handler = Objects.requireNonNull(handler, "handler");
+        return deliver(limit);
     }
 
     /** Does the same as {@link #poll}, with a handler that can end the poll. */
     public int controlledPoll(final ControlledMessageHandler handler, final int limit) throws IOException {
         requireIdle();
-        delivery.beginControlled(handler, limit);
-        return deliver();
+        this.handler = null;
+        controlledHandler = Objects.requireNonNull(handler, "handler");
+        return deliver(limit);
     }
 
-    private int deliver() throws IOException {
-        int result = next() < expiredEnd ? NOT_KEPT : 1;
+    private int deliver(final int limit) throws IOException {
+        delivery.beginControlled(guard, limit);
+        int result = 1;
         final int count;
         enter();
         isPolling = true;
         try {
             while (result > 0 && delivery.isOpen()) {
                 result = decodeFrame();
-                if (result < 0 && !takesAnyNumber) {
+                if (isExpired()) {
+                    result = NOT_KEPT;
+                } else if (result < 0 && !takesAnyNumber) {
                     result = bypass(result);
                 }
             }
@@ -201,11 +209,31 @@ public final class LinkMessageReader implements AutoCloseable {
         return count == 0 ? obstacle : count;
     }
 
+    /** Checks each message, because a handler can take any time. */
+    private Action onMessage(
+            final DirectBuffer buffer, final int offset, final int length, final MessageHeader header) {
+        if (isExpired()) {
+            return Action.ABORT;
+        }
+        if (handler == null) {
+            return controlledHandler.onMessage(buffer, offset, length, header);
+        }
+        handler.onMessage(buffer, offset, length, header);
+        return Action.CONTINUE;
+    }
+
+    private boolean isExpired() {
+        return !readsExpired && Expiry.hides(control(), next());
+    }
+
     /** Returns a positive number after progress, or else the result of the poll. */
     private int decodeFrame() throws IOException {
-        final int available = fetch();
+        final int available = fetch(); // first, because expiry must not hide a rewind
         if (available <= 0) {
             return available;
+        }
+        if (isExpired()) {
+            return NOT_KEPT;
         }
         final long frame = frames.payloadAddress();
         if (!isInFrame
@@ -237,7 +265,6 @@ public final class LinkMessageReader implements AutoCloseable {
             final int available = frames.fetch();
             if (available == FrameCursor.REWOUND) {
                 moveTo(frames.passForks(next()));
-                expiredEnd = Math.min(expiredEnd, Expiry.end(control()));
             } else if (available <= 0 || !takesAnyNumber || !MessageLayout.isValid(frames.payloadAddress())) {
                 return available;
             } else if (isInsideMessage(frames.payloadAddress())) {
@@ -318,7 +345,7 @@ public final class LinkMessageReader implements AutoCloseable {
      * @throws IOException if the disk fails.
      */
     public boolean isRepairable() throws IOException {
-        if (obstacle != NOT_KEPT || next() < expiredEnd) {
+        if (obstacle != NOT_KEPT || isExpired()) {
             return obstacle == DAMAGED;
         }
         try (MessageSearch search = search()) {
@@ -336,6 +363,8 @@ public final class LinkMessageReader implements AutoCloseable {
         requireIdle();
         if (obstacle == TOO_LONG) {
             moveTo(next() + 1);
+        } else if (obstacle < 0 && isExpired() && frames.next() >= control().first()) {
+            passExpired(); // the search below would give up the rest of a block that has expired only in part
         } else if (obstacle < 0) {
             restart(next());
             takesAnyNumber = true;
@@ -364,16 +393,11 @@ public final class LinkMessageReader implements AutoCloseable {
         }
         requireIdle();
         frames.ignoreForks();
-        noteExpiry();
         moveTo(number);
     }
 
-    private void noteExpiry() {
-        expiredEnd = readsExpired ? 0 : Expiry.end(control());
-    }
-
     private void passExpired() throws IOException {
-        noteExpiry();
+        final long expiredEnd = readsExpired ? 0 : Expiry.end(control());
         if (next() < expiredEnd) {
             moveTo(expiredEnd);
         }

@@ -28,7 +28,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class LinkReader implements AutoCloseable {
     /**
-     * The next frame is no longer in the journal, or has never been there ({@link JournalGap}). Call {@link #skip()} to
+     * The next frame has expired, is no longer in the journal, or has never been there ({@link JournalGap}). Call {@link #skip()} to
      * continue with the next one.
      */
     public static final int NOT_KEPT = JournalReader.NOT_KEPT;
@@ -57,9 +57,6 @@ public final class LinkReader implements AutoCloseable {
     private final UnsafeBuffer payload = new UnsafeBuffer(0, 0);
     private final CallGate gate;
 
-    /** The frames before this one had expired when the reader was last moved. Later expiry does not overtake a running reader. */
-    private long expiredEnd;
-
     /**
      * Opens a journal.
      *
@@ -72,7 +69,6 @@ public final class LinkReader implements AutoCloseable {
         this.directory = directory;
         frames = new FrameCursor(directory, StreamContent.BYTES, kernels);
         frames.moveTo(from);
-        expiredEnd = Expiry.end(control());
         gate = new CallGate(frames::close);
     }
 
@@ -92,8 +88,15 @@ public final class LinkReader implements AutoCloseable {
 
     /** Continues at the first frame that is kept and has not expired. */
     public void seekToFirst() {
-        seek(control().first());
-        frames.moveTo(Math.max(next(), expiredEnd));
+        seek(firstKept());
+    }
+
+    private long firstKept() {
+        return Math.max(control().first(), Expiry.end(control()));
+    }
+
+    private boolean isExpired() {
+        return Expiry.hides(control(), next());
     }
 
     /**
@@ -136,9 +139,8 @@ public final class LinkReader implements AutoCloseable {
         int count = frames.fetch();
         for (; count == FrameCursor.REWOUND; count = frames.fetch()) {
             frames.moveTo(frames.passForks(next()));
-            expiredEnd = Math.min(expiredEnd, Expiry.end(control()));
         }
-        if (next() < expiredEnd) {
+        if (isExpired()) {
             return NOT_KEPT;
         }
         return count <= 0 ? count : deliver(handler, count);
@@ -146,6 +148,9 @@ public final class LinkReader implements AutoCloseable {
 
     private int deliver(final Handler handler, final int count) throws IOException {
         for (int i = 0; i < count; i++) {
+            if (i > 0 && isExpired()) { // a handler can take any time
+                return i;
+            }
             final long sequence = next();
             final int length = frames.payloadLength();
             payload.wrap(frames.payloadAddress() - SealedFrameLayout.FRAME_OFFSET, SealedFrameLayout.LENGTH);
@@ -177,11 +182,10 @@ public final class LinkReader implements AutoCloseable {
     public long skip() throws IOException {
         enter();
         try {
-            if (next() >= expiredEnd) {
+            if (!isExpired()) {
                 frames.skip();
             }
-            expiredEnd = Expiry.end(control());
-            frames.moveTo(Math.max(next(), expiredEnd));
+            frames.moveTo(Math.max(next(), firstKept()));
         } finally {
             gate.leave();
         }
@@ -196,7 +200,6 @@ public final class LinkReader implements AutoCloseable {
     public void seek(final long sequence) {
         frames.ignoreForks();
         frames.moveTo(sequence);
-        expiredEnd = Expiry.end(control());
     }
 
     /**

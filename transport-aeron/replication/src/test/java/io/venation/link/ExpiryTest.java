@@ -104,6 +104,20 @@ final class ExpiryTest {
     }
 
     @Test
+    void shouldOvertakeARunningReaderButNotAHeldConsumer() throws IOException {
+        new RetentionHold(List.of(), List.of("billing"), 1L << 40).store(directory);
+        try (LinkMessageReader reader = LinkMessageReader.open(directory);
+                LinkConsumer consumer = LinkConsumer.open(directory, "billing")) {
+            final LinkMessageReader held = consumer.messages();
+            assertEquals(3, held.poll((_, _, _, _) -> {}, 3));
+            consumer.commit();
+            assertEquals(3, retain(100));
+            assertEquals(List.of(), MessageJournal.readUntil(LinkMessageReader.NOT_KEPT, reader));
+            assertEquals(MessageJournal.numbers(3, 10), MessageJournal.readUntil(0, held));
+        }
+    }
+
+    @Test
     void shouldTellAWriterThatAnotherProcessHasOtherLimits() throws IOException {
         new Retention(Long.MAX_VALUE, 60_000).apply(directory, control, WRITTEN_MS, 0, log::add);
         try (FrameJournal journal = FrameJournal.open(directory, Kernels.select(), () -> WRITTEN_MS, false)) {

@@ -3,6 +3,7 @@ package io.venation.link;
 import static io.venation.link.MessageJournal.numbers;
 import static io.venation.link.MessageJournal.readUntil;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,6 +29,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests where readers stop and start: at the watermark, at a copy that is behind, and in deleted segments. */
 @Timeout(60)
@@ -40,6 +43,10 @@ final class ReaderLimitsTest {
         for (int i = 0; i < count; i++) {
             journal.batch(10);
         }
+    }
+
+    private static void expire(final JournalControl control, final long end) {
+        Expiry.raise(control, end, control.state().epoch().id());
     }
 
     private static <T> FutureTask<T> start(final FutureTask<T> task) throws Exception {
@@ -137,12 +144,12 @@ final class ReaderLimitsTest {
     }
 
     @Test
-    void shouldHideExpiredMessagesExceptFromARunningReader() throws Exception {
+    void shouldHideExpiredMessages() throws Exception {
         try (MessageJournal journal = new MessageJournal(directory, false);
                 LinkMessageReader running = LinkMessageReader.open(directory)) {
             journal.batch(10, 10, 10, 10);
-            Expiry.raise(running.control(), 3, running.control().state().epoch().id());
-            assertEquals(numbers(0, 4), readUntil(0, running));
+            expire(running.control(), 3);
+            assertEquals(List.of(), readUntil(LinkMessageReader.NOT_KEPT, running));
             try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
                 assertEquals(numbers(3, 4), readUntil(0, reader));
                 reader.seek(1);
@@ -150,6 +157,36 @@ final class ReaderLimitsTest {
                 assertEquals(3, reader.skip());
                 assertEquals(numbers(0, 4), readUntil(0, reader.readExpired()));
             }
+        }
+    }
+
+    /** The messages share a frame, or a block of several frames. */
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 0})
+    void shouldStopAtAMessageThatExpiresDuringAPoll(final int level) throws Exception {
+        try (MessageJournal journal = new MessageJournal(directory, false);
+                LinkMessageReader reader = LinkMessageReader.open(directory)) {
+            journal.level = level;
+            journal.batch(10, 10, 10, 10, 30_000);
+            assertEquals(1, reader.poll((_, _, _, _) -> expire(reader.control(), 3), 100));
+            assertEquals(List.of(), readUntil(LinkMessageReader.NOT_KEPT, reader));
+            assertEquals(1, reader.next());
+            assertFalse(reader.isRepairable());
+            assertEquals(3, reader.skip());
+            assertEquals(numbers(3, 5), readUntil(0, reader));
+        }
+    }
+
+    @Test
+    void shouldReportARewindBeforeAnExpiry() throws Exception {
+        try (MessageJournal journal = new MessageJournal(directory, true);
+                LinkMessageReader reader = LinkMessageReader.open(directory)) {
+            write(journal, 3);
+            assertEquals(numbers(0, 3), readUntil(0, reader));
+            journal.rewind(2);
+            write(journal, 3);
+            expire(reader.control(), 4);
+            assertThrows(StoreException.class, () -> readUntil(0, reader));
         }
     }
 
@@ -161,8 +198,10 @@ final class ReaderLimitsTest {
                 assertEquals(i, writer.offer(MessageJournal.message(i, 5), 0, 5));
             }
         }
-        try (JournalControl control = JournalControl.open(directory)) {
-            Expiry.raise(control, 2, control.state().epoch().id());
+        try (LinkReader running = LinkReader.open(directory, Kernels.select())) {
+            assertEquals(1, running.poll((_, _, _, _) -> expire(running.control(), 2)));
+            assertEquals(LinkReader.NOT_KEPT, running.poll((_, _, _, _) -> {}));
+            assertEquals(2, running.skip());
         }
         try (LinkReader reader = LinkReader.open(directory, Kernels.select())) {
             assertEquals(2, reader.next());

@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.venation.SmallDisk;
 import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
+import io.venation.journal.internal.Expiry;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
@@ -285,6 +287,19 @@ final class LogTest extends Sites {
         final long first = cursor.skip().number();
         assertTrue(first > 0 && first <= 20, "first=" + first);
         assertEquals("order " + first, take(cursor, 1).getFirst());
+    }
+
+    @Test
+    void shouldStopAPausedCursorAtAnExpiredMessage() throws Exception {
+        final Log log = start("a").log("orders");
+        IntStream.range(0, 4).forEach(i -> append(log, "order " + i));
+        final Cursor cursor = log.read(Position.START);
+        assertEquals(List.of("order 0"), take(cursor, 1));
+        final JournalControl control = log.keeper.control();
+        Expiry.raise(control, 3, control.state().epoch().id());
+        assertContains("message 1 is not kept", assertThrows(IOException.class, () -> rest(cursor)));
+        assertEquals(3, cursor.skip().number());
+        assertEquals(List.of("order 3"), rest(cursor));
     }
 
     private static void createWithSmallSegments(final Path directory) throws IOException {

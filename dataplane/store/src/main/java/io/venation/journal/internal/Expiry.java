@@ -3,7 +3,7 @@ package io.venation.journal.internal;
 import java.util.UUID;
 
 /**
- * Stores where the expired part of a journal ends. Readers do not start before that place, even if its segments are still there. The value
+ * Stores where the expired part of a journal ends. Readers deliver nothing before that place, even if its segments are still there. The value
  * has a check, so damage hides nothing, and the retention computes it again. Any thread of any process.
  */
 public final class Expiry {
@@ -16,6 +16,11 @@ public final class Expiry {
         final long word = control.get(Gauge.EXPIRED_END);
         final StreamEpoch epoch = control.state().epoch();
         return Math.max(unpack(word, epoch.id()), Math.min(unpack(word, epoch.parent()), epoch.firstNumber()));
+    }
+
+    /** Returns whether a message or frame lies before the {@link #end}. For a later one, that costs one load from memory. */
+    public static boolean hides(final JournalView control, final long number) {
+        return number < control.get(Gauge.EXPIRED_END) >>> CHECK_BITS && number < end(control);
     }
 
     /** Stores a higher end, which was computed in an epoch. */

@@ -1,5 +1,6 @@
 package io.venation.link.internal.sim;
 
+import io.venation.journal.internal.Expiry;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.GapNote;
 import io.venation.link.LinkConsumer;
@@ -14,7 +15,7 @@ import java.util.BitSet;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** An application that reads messages, and checks that it misses none without an error. */
+/** An application that reads messages, and checks that it misses none without an error, and gets none that has expired. */
 final class ReaderProgram extends Program {
     static final String CONSUMER = "app";
 
@@ -204,6 +205,9 @@ final class ReaderProgram extends Program {
         if (message == null || message.number != header.number()) {
             world.fail(this + " receives other data as number " + header.number() + ": " + message);
             return;
+        }
+        if (header.number() < Expiry.end(reader.control())) {
+            world.fail(this + " receives " + message + " after its expiry");
         }
         final boolean isSuccessor = (last == null || memory.isShared)
                 ? message.previous == null

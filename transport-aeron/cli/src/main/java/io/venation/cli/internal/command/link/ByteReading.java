@@ -76,7 +76,8 @@ final class ByteReading implements StreamReading {
             return Obstacle.repairable(loss, directory, next);
         }
         return new Obstacle(
-                "the frames from " + next + " to " + (kept - 1) + Obstacle.absence(directory, reader.control(), next),
+                "the frames from " + next + " to " + (kept - 1)
+                        + Obstacle.absence(directory, reader.control(), next, next),
                 kept);
     }
 

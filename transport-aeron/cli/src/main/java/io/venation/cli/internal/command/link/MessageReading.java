@@ -187,7 +187,7 @@ final class MessageReading implements StreamReading {
             return Obstacle.repairable(
                     problem + (kept > next ? " (the next intact message is " + kept + ")" : ""), directory, next);
         }
-        final String absence = Obstacle.absence(directory, reader.control(), frame);
+        final String absence = Obstacle.absence(directory, reader.control(), next, frame);
         return new Obstacle(
                 "the messages from " + next
                         + (kept > next

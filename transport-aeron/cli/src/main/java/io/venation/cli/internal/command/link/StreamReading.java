@@ -2,6 +2,7 @@ package io.venation.cli.internal.command.link;
 
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.Expiry;
 import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.scrub.LostFrames;
@@ -38,12 +39,15 @@ sealed interface StreamReading extends AutoCloseable permits ByteReading, Messag
                             + " were durable here, and are missing or damaged";
         }
 
-        static String absence(final Path directory, final JournalControl control, final long sequence)
+        /** Tells why the data at a reader's position is missing. The sequence is that of its frame. */
+        static String absence(
+                final Path directory, final JournalControl control, final long position, final long sequence)
                 throws IOException {
             if (JournalGap.list(directory).stream().anyMatch(gap -> gap.contains(sequence))) {
                 return " are missing: the source no longer had them";
             }
             final boolean isRecorded = sequence >= control.first()
+                    && !Expiry.hides(control, position)
                     && control.state().lineage.epochs().stream()
                             .anyMatch(epoch -> epoch.cause() == StreamEpoch.Cause.GAP
                                     && epoch.sequence() <= sequence
