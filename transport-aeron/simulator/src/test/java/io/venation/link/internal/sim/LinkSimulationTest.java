@@ -320,6 +320,16 @@ final class LinkSimulationTest {
                 .assertFound(19, "before a copy has it", LinkFault.RETENTION);
     }
 
+    @Test
+    @Tag("slow")
+    void shouldFindReaderThatIgnoresTheExpiry() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.journal.internal.Expiry",
+                        "hides(",
+                        code -> code.loadConstant(0).ireturn())
+                .assertFound(24, "after its expiry", LinkFault.RETENTION);
+    }
+
     /** Each method decides on one rule between sites, and gets a constant result. */
     @ParameterizedTest
     @Tag("slow")
