@@ -74,9 +74,9 @@ public final class OutputQueue {
         }
     }
 
-    /** Asks the system how much the next program has read. */
+    /** Asks the system how much the next program has read, and whether it has ended. */
     public void update() {
-        if (kind == Kind.OTHER || ends.isEmpty()) {
+        if (kind == Kind.OTHER) {
             return;
         }
         final int[] unread = new int[1];

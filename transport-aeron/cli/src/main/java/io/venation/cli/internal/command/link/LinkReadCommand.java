@@ -54,7 +54,7 @@ public final class LinkReadCommand extends StorageCommand {
             description = "Where to start: " + StreamPlace.FORMS + " (default: the first that is kept).")
     private StreamPlace from;
 
-    @Option(names = "--follow", description = "Wait for new data until interrupted.")
+    @Option(names = "--follow", description = "Wait for new data until interrupted, or until the next program in a pipe ends.")
     private boolean follows;
 
     @Option(
@@ -84,6 +84,8 @@ public final class LinkReadCommand extends StorageCommand {
     @Mixin
     private AeronOptions aeron;
 
+    private OutputQueue output;
+
     @Override
     protected int run() throws IOException {
         if (from != null && consumerName != null) {
@@ -98,6 +100,7 @@ public final class LinkReadCommand extends StorageCommand {
         if (stream != null) {
             DriverConnection.requireDriver(stream);
         }
+        output = new OutputQueue(console());
         Signals.defer();
         try (JournalControl control = JournalControl.open(directory);
                 LinkConsumer consumer = consumerName == null ? null : LinkConsumer.open(directory, consumerName)) {
@@ -121,10 +124,9 @@ public final class LinkReadCommand extends StorageCommand {
 
     private void read(final JournalControl control, final LinkConsumer consumer) throws IOException {
         final long generation = control.generation();
-        final OutputQueue output = new OutputQueue(console());
-        try (StreamReading reading = open(control, consumer, output)) {
+        try (StreamReading reading = open(control, consumer)) {
             start(reading, control);
-            try (ReadProgress progress = new ReadProgress(console(), output, reading, consumer, consumerName)) {
+            try (ReadProgress progress = new ReadProgress(console(), output, reading, consumer, consumerName, follows)) {
                 try {
                     copy(reading, control, progress);
                 } catch (final StoreException e) {
@@ -144,7 +146,7 @@ public final class LinkReadCommand extends StorageCommand {
                     directory + ": contains a byte stream, not messages. Read it without " + AeronOptions.TO);
         }
         final LinkMessageReader reader = openMessages(consumer);
-        try (StreamReading reading = new MessageReading(this, directory, new OutputQueue(console()), reader, false)) {
+        try (StreamReading reading = new MessageReading(this, directory, output, reader, false)) {
             start(reading, control);
             final AeronPublishing publishing = new AeronPublishing(this, stream, reader, consumer, follows);
             final int code = publishing.run();
@@ -170,7 +172,18 @@ public final class LinkReadCommand extends StorageCommand {
     }
 
     private void catchUp(final JournalControl control) throws IOException {
-        CatchUp.await(directory, control, follows ? Long.MAX_VALUE : CatchUp.PATIENCE_NS, Signals::require);
+        CatchUp.await(directory, control, follows ? Long.MAX_VALUE : CatchUp.PATIENCE_NS, () -> {
+            Signals.require();
+            requireReader();
+        });
+    }
+
+    /** Ends a wait for the first data if no program could read that data. */
+    private void requireReader() {
+        output.update();
+        if (channel == null && output.hasEnded()) {
+            throw OutputQueue.brokenPipe();
+        }
     }
 
     /** The first writer decides between bytes and messages. Returns false if the command ends before that. */
@@ -186,12 +199,12 @@ public final class LinkReadCommand extends StorageCommand {
             if (!follows || !Signals.pause(LONGEST_PAUSE_NS)) {
                 return false;
             }
+            requireReader();
         }
         return true;
     }
 
-    private StreamReading open(final JournalControl control, final LinkConsumer consumer, final OutputQueue output)
-            throws IOException {
+    private StreamReading open(final JournalControl control, final LinkConsumer consumer) throws IOException {
         if (control.content() == StreamContent.MESSAGES) {
             return new MessageReading(this, directory, output, openMessages(consumer), messages.isFramed());
         }

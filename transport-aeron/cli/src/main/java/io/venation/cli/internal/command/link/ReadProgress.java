@@ -26,6 +26,7 @@ final class ReadProgress implements AutoCloseable {
     private final LinkConsumer consumer;
 
     private final String consumerName;
+    private final boolean follows;
     private final CountDownLatch closed = new CountDownLatch(1);
     /** Where the next reader continues. */
     private volatile long position;
@@ -38,12 +39,14 @@ final class ReadProgress implements AutoCloseable {
             final OutputQueue output,
             final StreamReading reading,
             final LinkConsumer consumer,
-            final String consumerName) {
+            final String consumerName,
+            final boolean follows) {
         this.console = console;
         this.output = output;
         this.reading = reading;
         this.consumer = consumer;
         this.consumerName = consumerName;
+        this.follows = follows;
         position = reading.next();
         Signals.closeOnRequest(this::onSignal);
     }
@@ -63,6 +66,10 @@ final class ReadProgress implements AutoCloseable {
         }
         if (System.nanoTime() - committedNs >= COMMIT_INTERVAL_NS) {
             output.update();
+            if (follows && output.hasEnded() && !Signals.isRequested()) {
+                reportEnd(); // without a commit, because the program has ended before the end of its input
+                throw OutputQueue.brokenPipe();
+            }
             commit();
         } else if (consumer == null) {
             position = delivered();

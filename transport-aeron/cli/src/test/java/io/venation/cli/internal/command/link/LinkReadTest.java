@@ -80,6 +80,20 @@ final class LinkReadTest {
 
     @Test
     @Tag("slow")
+    void shouldStopFollowingAQuietStreamWhenTheNextProgramEnds() throws Exception {
+        run("write --lines", "");
+        final List<String> shell = List.of("bash", "-o", "pipefail", "-c", "\"$@\" | true", "bash");
+        try (Forked empty = Forked.start(shell, Map.of(), words("read --follow"))) {
+            assertEquals(1, empty.outcome().exitCode());
+        }
+
+        run("write --lines", "a\nb\n");
+        assertEquals(1, readOneLine("read --follow --consumer billing").exitCode());
+        assertTrue(run("read --consumer billing", "").out().endsWith("b\n"));
+    }
+
+    @Test
+    @Tag("slow")
     void shouldCountOnlyWhatHasLeftThePipe() throws Exception {
         run("write --lines", "a\nb\nc\n");
         final CommandRun plain = readOneLine("read");
