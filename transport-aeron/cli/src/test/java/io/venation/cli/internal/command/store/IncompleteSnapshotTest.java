@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
+import io.venation.cli.Threaded;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -82,6 +84,23 @@ final class IncompleteSnapshotTest {
         assertEquals(false, JSON.std.mapFrom(run(3, get + " @all").out()).get("complete"));
         run(3, "snapshot create s --store @st --root " + root);
         assertEquals(false, JSON.std.mapFrom(run(3, get + "/bad @bad").out()).get("complete"));
+    }
+
+    @Test
+    void shouldSendWhatThereIsAndExitWith3() throws Exception {
+        final String files = FreePort.findAddress();
+        try (Threaded _ = Threaded.start("receive", "--page=0", "--listen", files, "--into", work + "/inbox")) {
+            assertTrue(run(3, "send @src --to " + files).err().contains("not copied: " + REFUSED));
+            assertEquals("z", Files.readString(work.resolve("inbox/src/good/z.txt")));
+        }
+        run(3, "snapshot create s @src --store @st");
+        final String objects = FreePort.findAddress();
+        try (Threaded _ = Threaded.start("receive", "--page=0", "--listen", objects, "--store", work + "/copy")) {
+            assertTrue(run(3, "send s --store @st --to " + objects).err().contains("s is incomplete"));
+            run(3, "send s/bad --store @st --to " + objects);
+            run(0, "send s/good --store @st --to " + objects);
+        }
+        assertEquals("z", run(0, "store cat s/good/z.txt --store @copy").out());
     }
 
     @Test
