@@ -1,6 +1,7 @@
 package io.venation.cli;
 
 import io.venation.cli.internal.option.ConfigFile;
+import io.venation.cli.internal.option.OptionRules;
 import io.venation.cli.internal.option.PathArgument;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.CommandGroup;
@@ -69,6 +70,7 @@ public final class VenationMain extends CommandGroup {
     public static final int EXIT_INCOMPLETE = 3;
 
     private static final String REPLACEMENT = "\uFFFD";
+    private static final String WITHOUT_STREAMS = "venation (inspect|ledger |node (?!start)|link (?!run|source|sink)).*";
     private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
 
     /** Settings of the logger, slf4j-simple. {@code --verbose} lowers the level. */
@@ -167,7 +169,9 @@ public final class VenationMain extends CommandGroup {
                     if (verbose) {
                         System.setProperty(LOG_LEVEL, "info");
                     }
-                    selectProfile(parsed.asCommandLineList().getLast());
+                    final CommandLine command = parsed.asCommandLineList().getLast();
+                    new OptionRules(command.getCommandSpec()).once("--profile").once("--password-file");
+                    selectProfile(command);
                     ProcessDirectory.deleteDead(Path.of("/dev/shm")); // also if this command starts no media driver
                     return new CommandLine.RunLast().execute(parsed);
                 })
@@ -197,6 +201,9 @@ public final class VenationMain extends CommandGroup {
 
     /** Reads the profile before the command begins, so that a wrong one is a usage error. */
     private void selectProfile(final CommandLine command) {
+        final boolean hasNoStreams = command.getCommandSpec().qualifiedName().matches(WITHOUT_STREAMS);
+        new OptionRules(command.getCommandSpec())
+                .unused("--profile", hasNoStreams, "in a command that starts no media driver");
         final String name = profile == null ? System.getProperty(Profile.PROPERTY) : profile;
         if (name != null) {
             try {

@@ -3,6 +3,7 @@ package io.venation.cli.internal.http;
 import io.venation.aeron.internal.socket.LocalUsers;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.NetworkOption;
+import io.venation.cli.internal.option.OptionRules;
 import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.text.CommandMetrics;
 import io.venation.cli.internal.text.LinkStatusText;
@@ -62,6 +63,7 @@ public final class PageOption {
     private boolean isOpen;
 
     private LocalUsers users() {
+        new OptionRules(spec).unused("--page-open", "--page=0");
         return new LocalUsers(
                 isOpen || NetworkOption.isOpen(spec),
                 "To show the page to all users, start the server with --page-open. For Prometheus, use --metrics",

@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -62,6 +63,24 @@ public final class ConfigFile {
             paramLabel = "FILE",
             description = "Read more options from a properties file, for example those of `venation tune link`.")
     private Path file;
+
+    /** Reports that the command does not use the entry of an option. The argument of each is the cause. */
+    private final Map<String, Consumer<String>> reports = new HashMap<>();
+
+    private static Optional<ConfigFile> of(final CommandSpec command) {
+        return command.mixins().values().stream()
+                .map(CommandSpec::userObject)
+                .filter(ConfigFile.class::isInstance)
+                .map(ConfigFile.class::cast)
+                .findFirst();
+    }
+
+    /** Reports that an option has no effect, if it comes from the file. Otherwise returns false. */
+    static boolean reportUnused(final CommandSpec command, final String option, final String cause) {
+        final Optional<Consumer<String>> report = of(command).map(config -> config.reports.get(option));
+        report.ifPresent(each -> each.accept(cause));
+        return report.isPresent();
+    }
 
     /**
      * Replaces {@code --config FILE} with the options in the file.
@@ -130,6 +149,8 @@ public final class ConfigFile {
         final List<String> options = new ArrayList<>();
         final List<String> errors = new ArrayList<>();
         final List<String> skipped = new ArrayList<>();
+        final Map<String, Consumer<String>> reports =
+                of(command.getCommandSpec()).orElseThrow().reports;
         final List<Setting> settings = Setting.parse(lines);
         final Map<String, Setting> lastSettings = new HashMap<>();
         settings.forEach(setting -> lastSettings.put(setting.key(), setting));
@@ -159,6 +180,7 @@ public final class ConfigFile {
                             .ifPresent(_ -> skipped.add(entry + " (replaced by the command line)"));
                 } else {
                     argument(main, command, option, setting).ifPresent(options::add);
+                    reports.put("--" + key, cause -> onNote.accept(file + ": not used: " + entry + " (" + cause + ")"));
                 }
             } catch (final IllegalArgumentException | ParameterException e) {
                 errors.add("line " + setting.line().number() + ": " + e.getMessage());

@@ -2,6 +2,7 @@ package io.venation.cli.internal.trial;
 
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.command.link.ArbiterLogin;
+import io.venation.cli.internal.option.OptionRules;
 import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.process.Terminal;
@@ -215,6 +216,12 @@ public final class TryCommand implements VenationCommand {
     @Override
     public Integer call() throws IOException {
         final Console console = Console.of(spec);
+        new OptionRules(spec)
+                .unused(
+                        "--nodes --port --seconds --disk-faults --faults --arbiter --seed --json",
+                        name == null,
+                        "without a scenario");
+        login.requireArbiter();
         if (name == null) {
             console.line("link      sites replicate a stream, and take over from each other: venation try link");
             for (final Scenario each : Scenario.values()) {
@@ -222,7 +229,7 @@ public final class TryCommand implements VenationCommand {
             }
             return VenationMain.EXIT_OK;
         }
-        require(arbiter != null || !login.isGiven(), "the options --arbiter-* need --arbiter URL");
+        require(seconds == null || seconds >= 1, "--seconds=" + seconds + ": must be at least 1");
         if (name.equals("link")) {
             return tryLink(console);
         }
@@ -253,10 +260,8 @@ public final class TryCommand implements VenationCommand {
                                     : ": only ledger, strangers and network have disk faults"));
         }
         final boolean isInteractive = seconds == null && diskFaultCount == null;
-        if (seconds != null && seconds < 1 || isInteractive && seed != null) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    seconds == null ? "--seed: add --seconds N" : "--seconds=" + seconds + ": must be at least 1");
+        if (diskFaultCount == null) {
+            new OptionRules(spec).needs("--seed --json", "--seconds");
         }
         Signals.defer();
         final long chosenSeed = chooseSeed();
@@ -296,7 +301,6 @@ public final class TryCommand implements VenationCommand {
         final int count = nodeCount == null ? 2 : nodeCount;
         require(count == 2 || count == 3, "--nodes=" + count + ": must be 2 to 3");
         require(diskFaultCount == null, "--disk-faults: link always damages files. Use --faults N");
-        require(seconds == null || seconds >= 1, "--seconds=" + seconds + ": must be at least 1");
         require(faultCount == null || faultCount >= 1, "--faults=" + faultCount + ": must be at least 1");
         Signals.defer();
         final long chosenSeed = chooseSeed();

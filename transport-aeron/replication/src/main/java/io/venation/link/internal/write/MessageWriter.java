@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -93,16 +94,28 @@ public final class MessageWriter extends JournalWriter {
                 maxLength, queueLength, false, SystemNanoClock.INSTANCE, SystemEpochClock.INSTANCE);
     }
 
-    /** Opens and starts the writer of a program or a command. The compression can be null. */
+    /** Opens and starts the writer of a program. The compression can be null. */
     public static MessageWriter open(
             final Path directory, final WriterOptions options, final Compression wanted, final MessageLimits limits)
             throws IOException {
+        return open(directory, options, wanted, limits, LoggerFactory.getLogger(MessageWriter.class)::warn);
+    }
+
+    /** Does the same, and passes the warnings to a log instead of SLF4J. */
+    public static MessageWriter open(
+            final Path directory,
+            final WriterOptions options,
+            final Compression wanted,
+            final MessageLimits limits,
+            final Consumer<String> log)
+            throws IOException {
         final MessageWriter writer =
                 new MessageWriter(directory, options, wanted, queue(limits.maxLength(), QUEUE_LENGTH));
+        writer.agent.logTo(log);
         writer.start(WriterListener.NONE);
         final long aheadMs = writer.recovered.timeMs() - SystemEpochClock.INSTANCE.time();
         if (aheadMs > CLOCK_TOLERANCE_MS) {
-            LoggerFactory.getLogger(MessageWriter.class).warn("{}: {}", directory, clockWarning(aheadMs));
+            log.accept(directory + ": " + clockWarning(aheadMs));
         }
         return writer;
     }

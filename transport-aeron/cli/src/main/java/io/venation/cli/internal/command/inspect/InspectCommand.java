@@ -2,6 +2,7 @@ package io.venation.cli.internal.command.inspect;
 
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.KernelName;
+import io.venation.cli.internal.option.OptionRules;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Terminal;
@@ -13,6 +14,7 @@ import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.journal.internal.FrameEntry;
 import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.SegmentHeader;
+import io.venation.ledger.CommitReceipt;
 import io.venation.ledger.Epoch;
 import io.venation.receipt.Digest;
 import io.venation.receipt.internal.ReceiptLayout;
@@ -134,6 +136,8 @@ public final class InspectCommand implements VenationCommand {
                         name()
                                 + ": neither a receipt of a ledger nor a proof from `venation ledger get`, so --members cannot check it");
             }
+            final boolean isReceipt = present == FIRST_BYTES && CommitReceipt.isReceipt(buffer.get(0), buffer.get(1));
+            new OptionRules(spec).unused("--trust", !isReceipt, "on a file that is no receipt of a ledger");
             if (present == FIRST_BYTES && ProofPrinter.isProof(buffer.get(0), buffer.get(1))) {
                 final byte[] start = {buffer.get(0), buffer.get(1)};
                 final byte[] proof = new SequenceInputStream(

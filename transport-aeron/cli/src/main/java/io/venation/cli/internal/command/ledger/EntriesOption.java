@@ -1,5 +1,6 @@
 package io.venation.cli.internal.command.ledger;
 
+import io.venation.cli.internal.option.OptionRules;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
 import io.venation.host.NodeClient;
@@ -13,7 +14,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Selects the state from which a command reads entries of a ledger. */
@@ -34,9 +34,7 @@ final class EntriesOption extends StaleOption {
 
     /** Returns the entries with a key, or with keys that begin with it. */
     Entries read(final NodeClient client, final byte[] key, final boolean isPrefix) throws IOException {
-        if (isStale() && isLatest) {
-            throw new ParameterException(spec.commandLine(), "--stale: omit --latest, which reads the current state");
-        }
+        new OptionRules(spec).excludes("--latest", "--stale");
         // Read the provisional writes first, because a merge moves them into the state.
         final NavigableMap<byte[], byte[]> provisional =
                 isLatest ? new TreeMap<>(Arrays::compareUnsigned) : provisional(client, key, isPrefix);

@@ -2,6 +2,7 @@ package io.venation.cli.internal.command.ledger;
 
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.command.inspect.ProofPrinter;
+import io.venation.cli.internal.option.OptionRules;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.RawText;
@@ -17,7 +18,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -65,9 +65,7 @@ public final class LedgerGetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (isDisclosing && proof == null) {
-            throw new ParameterException(spec.commandLine(), "--disclose: add --proof FILE");
-        }
+        new OptionRules(spec).needs("--disclose", "--proof");
         final byte[] keyBytes = LedgerText.key(spec, key);
         final MapProof found;
         final NavigableMap<byte[], byte[]> provisional;

@@ -1,6 +1,7 @@
 package io.venation.cli.internal.command.ledger;
 
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.option.OptionRules;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Terminal;
@@ -81,12 +82,10 @@ public final class LedgerMembersCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (approve && (!next.isEmpty() || trust != null) || yes && !approve) {
+        new OptionRules(spec).needs("--yes", "--approve");
+        if (approve && (!next.isEmpty() || trust != null)) {
             throw new ParameterException(
-                    spec.commandLine(),
-                    approve
-                            ? "--approve: omit the next members, because another member has named them"
-                            : "--yes: add --approve");
+                    spec.commandLine(), "--approve: omit the next members, because another member has named them");
         }
         if (next.isEmpty() && trust != null) {
             throw new ParameterException(spec.commandLine(), "--trust: add the next members");
@@ -172,9 +171,20 @@ public final class LedgerMembersCommand implements Callable<Integer> {
         return missingCount;
     }
 
-    /** Finds the members that a user has named, and checks their number. */
+    /** Finds the members that a user has named. A repeated one would leave the ledger with fewer members than the user expects. */
+    static List<NodeId> find(final List<String> names, final NodeReport status) {
+        final List<NodeId> members = names.stream().map(status::find).toList();
+        for (int i = 0; i < members.size(); i++) {
+            if (members.indexOf(members.get(i)) < i) {
+                throw new CommandFailure(names.get(i) + ": the list has this node twice. Name each member once");
+            }
+        }
+        return members;
+    }
+
+    /** Does the same, and checks their number. */
     static List<NodeId> find(final List<String> names, final Epoch.Trust trust, final NodeReport status) {
-        final List<NodeId> members = names.stream().map(status::find).distinct().toList();
+        final List<NodeId> members = find(names, status);
         if (!trust.allows(members.size())) {
             throw new CommandFailure(members.size() + " nodes: "
                     + (trust == Epoch.Trust.NOBODY

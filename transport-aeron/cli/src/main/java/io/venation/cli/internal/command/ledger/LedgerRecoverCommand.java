@@ -75,7 +75,7 @@ public final class LedgerRecoverCommand implements Callable<Integer> {
         List<NodeId> members;
         try (NodeClient client = node.connect()) {
             status = NodeReport.of(client);
-            members = next.stream().map(status::find).toList();
+            members = LedgerMembersCommand.find(next, status);
             if (!yes) {
                 final RecoveryPlan plan = client.recover(members, false);
                 print(plan, status, false);

@@ -2,6 +2,7 @@ package io.venation.cli.internal.command.link;
 
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
+import io.venation.cli.internal.option.OptionRules;
 import java.nio.file.Path;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -34,7 +35,7 @@ final class AeronOptions {
 
     /** Returns the stream of {@code --from-aeron}, or null if the channel is null. */
     AeronStream source(final String channel) {
-        if (!isChosen(FROM, channel, "--lines", "--framed", "--positions", "--last-position")) {
+        if (!isChosen(FROM, channel, "--lines --framed --positions --last-position")) {
             return null;
         }
         final ChannelUri uri = parse(FROM, channel);
@@ -50,7 +51,7 @@ final class AeronOptions {
 
     /** Returns the stream of {@code --to-aeron}, or null if the channel is null. */
     AeronStream target(final String channel) {
-        if (!isChosen(TO, channel, "--lines", "--framed")) {
+        if (!isChosen(TO, channel, "--lines --framed")) {
             return null;
         }
         final ChannelUri uri = parse(TO, channel);
@@ -60,25 +61,12 @@ final class AeronOptions {
         return stream(channel, uri);
     }
 
-    private boolean isChosen(final String option, final String channel, final String... conflicts) {
-        if (channel == null) {
-            refuse(": needs " + option, "--stream-id", "--aeron-dir", "--open");
-            return false;
-        }
-        refuse(" and " + option + ": give only one of them", conflicts);
-        if (streamId == null) {
-            throw usage(option + ": needs --stream-id");
-        }
-        return true;
-    }
-
-    private void refuse(final String problem, final String... options) {
-        for (final String option : options) {
-            final Object value = spec.findOption(option).getValue();
-            if (value != null && !value.equals(false)) {
-                throw usage(option + problem);
-            }
-        }
+    private boolean isChosen(final String option, final String channel, final String conflicts) {
+        new OptionRules(spec)
+                .needs("--stream-id --aeron-dir --open", option)
+                .excludes(option, conflicts)
+                .needs(option, "--stream-id");
+        return channel != null;
     }
 
     private ChannelUri parse(final String option, final String channel) {

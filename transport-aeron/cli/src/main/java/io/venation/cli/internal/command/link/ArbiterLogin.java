@@ -1,5 +1,6 @@
 package io.venation.cli.internal.command.link;
 
+import io.venation.cli.internal.option.OptionRules;
 import io.venation.link.Failover;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -43,8 +44,9 @@ public final class ArbiterLogin {
             description = "Log in at the arbiter. The file has one line, USER:PASSWORD.")
     private Path login;
 
-    public boolean isGiven() {
-        return !arguments().isEmpty();
+    /** Refuses these options if the command has no {@code --arbiter}. */
+    public void requireArbiter() {
+        new OptionRules(spec).needs("--arbiter-ca --arbiter-cert --arbiter-key --arbiter-login", "--arbiter");
     }
 
     /** Returns the given options, for another command. */

@@ -2,6 +2,7 @@ package io.venation.cli.internal.command.link;
 
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.NetworkOption;
+import io.venation.cli.internal.option.OptionRules;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.kafka.internal.KafkaEndpoint;
 import io.venation.kafka.internal.KafkaOptions;
@@ -105,10 +106,10 @@ final class KafkaOption {
             final Failover failover,
             final Consumer<String> log)
             throws IOException {
+        new OptionRules(spec)
+                .needs("--kafka-advertise --kafka-cert --kafka-key --kafka-users --compress", NAME)
+                .needs("--kafka-key", "--kafka-cert");
         if (address == null) {
-            require(
-                    advertised == null && certificate == null && key == null && users == null && compression == null,
-                    "--compress and the options --kafka-* need --kafka HOST:PORT");
             require(
                     acknowledgement == null,
                     "--acknowledge: applies only to the producers of --kafka. Each other writer chooses its own level: give it to `link write`");
@@ -118,7 +119,6 @@ final class KafkaOption {
         require(
                 host.isLoopbackAddress() || (certificate != null && users != null),
                 NAME + "=" + address.text() + ": is not loopback, so it needs --kafka-cert and --kafka-users");
-        require(key == null || certificate != null, "--kafka-key: needs --kafka-cert");
         require(
                 !(acknowledgement instanceof Acknowledgement.Written),
                 "--acknowledge=written: must be durable, in-sync or replicated=K with " + NAME);

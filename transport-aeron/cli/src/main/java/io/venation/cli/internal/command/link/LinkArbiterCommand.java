@@ -1,6 +1,7 @@
 package io.venation.cli.internal.command.link;
 
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.option.OptionRules;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.text.Json;
@@ -20,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** Implements {@code venation link arbiter}, which shows the record of a link, and pauses its automatic failover. */
@@ -45,9 +45,7 @@ public final class LinkArbiterCommand extends StorageCommand {
 
     @Override
     protected int run() throws IOException {
-        if (pauses && resumes) {
-            throw new ParameterException(spec().commandLine(), "give either --pause or --resume");
-        }
+        new OptionRules(spec()).excludes("--resume", "--pause");
         final Failover settings = login.failover(members);
         try (Arbiter arbiter = new EtcdArbiter(settings)) {
             print(RecordClient.change(arbiter, this::change)

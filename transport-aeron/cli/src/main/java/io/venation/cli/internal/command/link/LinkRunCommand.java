@@ -6,6 +6,7 @@ import io.venation.cli.internal.http.PageServer;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.LineOption;
 import io.venation.cli.internal.option.NetworkOption;
+import io.venation.cli.internal.option.OptionRules;
 import io.venation.kafka.internal.KafkaEndpoint;
 import io.venation.kafka.internal.KafkaOptions;
 import io.venation.link.Failover;
@@ -137,12 +138,9 @@ public final class LinkRunCommand extends SiteCommand {
     private KafkaEndpoint kafkaEndpoint;
 
     private Failover failover() {
+        login.requireArbiter();
+        new OptionRules(spec()).needs("--min-in-sync --failover-after", "--arbiter");
         if (arbiter == null) {
-            if (minInSync != null || silence != null || login.isGiven()) {
-                throw new ParameterException(
-                        spec().commandLine(),
-                        "--min-in-sync, --failover-after and the options --arbiter-* need --arbiter URL");
-            }
             return null;
         }
         final Duration time = Units.duration(Objects.requireNonNullElse(silence, "3s"))
@@ -178,6 +176,7 @@ public final class LinkRunCommand extends SiteCommand {
             throw new ParameterException(
                     spec().commandLine(), "--together: needs --all-in PARENT, and no other directory");
         }
+        new OptionRules(spec()).unused("--restart", peers.isEmpty(), "without --peer");
         try {
             planSite(plan);
         } catch (final IllegalArgumentException e) {

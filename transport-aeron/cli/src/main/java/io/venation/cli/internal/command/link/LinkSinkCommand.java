@@ -59,7 +59,7 @@ public final class LinkSinkCommand extends SiteCommand {
             names = "--name",
             paramLabel = "NAME",
             description =
-                    "Name of this site in the status of the source (default: the host name). With keys, the source"
+                    "Without keys: name of this site at the source (default: the host name). With keys, the source"
                             + " uses the name under which it trusts this site.")
     void name(final String value) {
         if (!PeerStatus.isName(value)) {

@@ -3,6 +3,7 @@ package io.venation.cli.internal.command.link;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.ConfigFile;
 import io.venation.cli.internal.option.DurationText;
+import io.venation.cli.internal.option.OptionRules;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
@@ -30,7 +31,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
@@ -121,15 +121,15 @@ public final class LinkWriteCommand extends StorageCommand {
     protected int run() throws IOException {
         final AeronStream stream = aeron.source(channel);
         final boolean hasMessages = messages.isChosen() || stream != null || printsLastPosition;
-        if (!hasMessages && (hasPositions || printsAcknowledged || compression != null)) {
-            throw new ParameterException(
-                    spec().commandLine(),
-                    (hasPositions ? "--positions" : printsAcknowledged ? "--print-acknowledged" : "--compress")
-                            + ": needs --lines or --framed");
+        new OptionRules(spec())
+                .unused(
+                        "--lines --framed --max-length --positions --compress --print-acknowledged --acknowledge --timeout --keep",
+                        "--last-position");
+        if (!printsLastPosition && stream == null) {
+            new OptionRules(spec()).needs("--positions --print-acknowledged --compress", "--lines --framed");
         }
-        if (printsLastPosition && compression != null) {
-            throw new ParameterException(
-                    spec().commandLine(), "--compress: has no effect with --last-position. Give only one of them");
+        if (!hasMessages) {
+            messages.requireNoLimit();
         }
         if (stream != null) {
             DriverConnection.requireDriver(stream);
@@ -166,7 +166,8 @@ public final class LinkWriteCommand extends StorageCommand {
     private void write(final boolean hasMessages, final AeronStream stream) throws IOException {
         final WriterOptions options = WriterOptions.ofProgram(acknowledgement, keep.retention());
         if (hasMessages) {
-            try (MessageWriter writer = MessageWriter.open(directory, options, compression, messages.limits());
+            try (MessageWriter writer =
+                            MessageWriter.open(directory, options, compression, messages.limits(), console()::error);
                     InputReplay replay = new InputReplay(directory, writer.recovered.position(), messages.limits())) {
                 final GapReporter gaps = new GapReporter(this, writer);
                 final MessageSource source =
@@ -175,6 +176,7 @@ public final class LinkWriteCommand extends StorageCommand {
             }
         } else {
             try (ByteWriter writer = new ByteWriter(directory, options, kernels())) {
+                writer.agent.logTo(console()::error);
                 writer.start(WriterListener.NONE);
                 new ByteWriting(this, writer).run(false, timeout);
             }

@@ -1,5 +1,6 @@
 package io.venation.cli.internal.command.link;
 
+import io.venation.cli.internal.option.OptionRules;
 import io.venation.message.MessageLimits;
 import io.venation.tuning.internal.Units;
 import picocli.CommandLine.ITypeConverter;
@@ -29,10 +30,13 @@ final class MessageOptions {
 
     /** Returns whether the command line asks for messages. */
     boolean isChosen() {
-        if (hasLines && isFramed) {
-            throw new ParameterException(spec.commandLine(), "--lines and --framed: give only one of them");
-        }
+        new OptionRules(spec).excludes("--framed", "--lines");
         return hasLines || isFramed;
+    }
+
+    /** Call this method if the stream contains bytes. */
+    void requireNoLimit() {
+        new OptionRules(spec).unused("--max-length", true, "on a byte stream");
     }
 
     boolean isFramed() {

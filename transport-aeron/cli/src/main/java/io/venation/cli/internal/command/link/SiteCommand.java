@@ -11,6 +11,7 @@ import io.venation.cli.internal.option.ConfigFile;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.MtuOption;
 import io.venation.cli.internal.option.NetworkOption;
+import io.venation.cli.internal.option.OptionRules;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.ServeRunner;
@@ -86,6 +87,10 @@ abstract class SiteCommand extends StorageCommand {
         // A service stops at once. Its copies get the last frames after the next start.
         plan.context = new PlaneContext().closeTimeoutNs(0).errorHandler(ServeRunner::logUnlessFatal);
         plan(plan);
+        new OptionRules(spec())
+                .unused("--json", true, "on a site, which prints only its log")
+                .unused("--password-file --tcp=auto", plan.keys == null, "without keys")
+                .unused("--name", plan.keys != null, "with keys, because each peer uses the name in its trust list");
         final String activity = activity(plan);
         Signals.defer();
         try (EmbeddedDriver driver =

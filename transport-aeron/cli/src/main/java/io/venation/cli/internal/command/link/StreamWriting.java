@@ -5,6 +5,7 @@ import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.LinkStatusText;
 import io.venation.file.internal.Failures;
+import io.venation.link.internal.write.CommitTracker.Outcome;
 import io.venation.link.internal.write.JournalWriter;
 import io.venation.store.StoreException;
 import java.io.IOException;
@@ -12,6 +13,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
 
 /** Copies the input of {@code link write} to a journal, waits for its acknowledgement, and reports the result. */
 abstract sealed class StreamWriting permits ByteWriting, MessageWriting {
@@ -144,7 +147,7 @@ abstract sealed class StreamWriting permits ByteWriting, MessageWriting {
                 final IOException failure = writer.failure();
                 if (hasEnded()) {
                     if (writer.isClosed()) {
-                        writer.tracker.await(ticket, LAST_ACKNOWLEDGEMENTS_NS);
+                        awaitLast(writer, ticket, SystemNanoClock.INSTANCE);
                     }
                     return;
                 }
@@ -152,13 +155,24 @@ abstract sealed class StreamWriting permits ByteWriting, MessageWriting {
                     throw new CommandFailure(writer.directory + ": the disk has failed: " + Failures.reason(failure));
                 }
                 if (!Signals.pause(0)) {
-                    writer.tracker.await(ticket, LAST_ACKNOWLEDGEMENTS_NS);
+                    awaitLast(writer, ticket, SystemNanoClock.INSTANCE);
                     return;
                 }
                 writer.tracker.await(ticket, RETRY_NS);
             }
         } catch (final InterruptedException e) {
             // counts as a signal, see Signals.pause
+        }
+    }
+
+    /** Waits for the acknowledgement of a ticket, but not longer than {@link #LAST_ACKNOWLEDGEMENTS_NS}. */
+    static void awaitLast(final JournalWriter writer, final long ticket, final NanoClock clock)
+            throws InterruptedException {
+        final long startNs = clock.nanoTime();
+        while (writer.tracker.await(ticket, RETRY_NS) == Outcome.PENDING) {
+            if (clock.nanoTime() - startNs >= LAST_ACKNOWLEDGEMENTS_NS) {
+                return;
+            }
         }
     }
 

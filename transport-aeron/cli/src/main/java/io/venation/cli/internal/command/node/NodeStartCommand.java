@@ -8,6 +8,7 @@ import io.venation.cli.internal.http.PageServer;
 import io.venation.cli.internal.option.DurationText;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.NodeOption;
+import io.venation.cli.internal.option.OptionRules;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.LinePrinter;
@@ -38,7 +39,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** Implements {@code venation node start}, which runs a node until it is interrupted. */
@@ -183,23 +183,15 @@ public final class NodeStartCommand implements Callable<Integer> {
                                     + " NODE NODE NODE NODE --trust nobody"
                             : "--trust=nobody: only a network with --ledger and without --store can use this");
         }
-        if (admitsGuests && !store && !ledger) {
-            throw new ParameterException(
-                    spec.commandLine(), "--public: add --ledger or --store, which guests can read");
-        }
         if (copies != null && (copies < 1 || copies > ShardMap.COPY_LIMIT)) {
             throw new ParameterException(
                     spec.commandLine(), "--copies=" + copies + ": must be from 1 to " + ShardMap.COPY_LIMIT);
         }
-        final ParseResult given = spec.commandLine().getParseResult();
-        for (final String option : List.of("--copies", "--grace", "--stale-names")) {
-            if (!store && given.hasMatchedOption(option)) {
-                throw new ParameterException(spec.commandLine(), option + ": add --store");
-            }
-        }
-        if (!store && !ledger && given.hasMatchedOption("--members")) {
-            throw new ParameterException(spec.commandLine(), "--members: add --ledger or --store");
-        }
+        new OptionRules(spec)
+                .needs("--copies --grace --stale-names", "--store")
+                .needs("--members --trust --public", "--ledger --store")
+                .unused("--trust", "--members=manual")
+                .unused("--stale-names --page-open", "--page=0");
         final Invitation invitation = join.invitation();
         if (invitation != null && invitation.isForGuests() && (ledger || store)) {
             throw new ParameterException(

@@ -131,6 +131,7 @@ final class NamedLedgerCommandTest {
         assertFails(
                 "only a member of the main ledger can create another one", ledger("b", "create paris " + b.address()));
         assertFails("there must be 4, 7, 10 or 13", ledger("a", "create paris --trust nobody " + both));
+        assertFails("has this node twice", ledger("a", "create paris " + both + " " + both));
         assertEquals(2, ledger("a", "create ../paris " + both).exitCode());
         assertEquals("ledger paris works. Select it with --ledger paris\n", output("a", "create paris " + both));
         output("a", "create paris " + both);

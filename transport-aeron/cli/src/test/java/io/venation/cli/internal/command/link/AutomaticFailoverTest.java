@@ -410,7 +410,7 @@ final class AutomaticFailoverTest {
                         " --arbiter https://127.0.0.1:2379/shop", "With --min-in-sync 1, writes continue on one disk",
                         " --arbiter https://127.0.0.1:1/shop,https://127.0.0.1:2/bank", "the same path",
                         " --arbiter http://127.0.0.1:1/shop --arbiter-ca ca.pem", "certificates need https",
-                        " --min-in-sync 2", "need --arbiter")
+                        " --min-in-sync 2", "needs --arbiter")
                 .forEach((options, problem) -> {
                     final CommandRun refused = CommandRun.of((run + options).split(" "));
                     assertEquals(2, refused.exitCode(), refused::toString);

@@ -157,15 +157,6 @@ final class NodeCommandTest {
         assertFalse(Files.exists(folder.resolve("b/network")), "the node has founded a network");
     }
 
-    @Test
-    void shouldRefuseOptionsWithoutEffect() {
-        for (final String option : List.of("--grace=1h", "--copies=2", "--stale-names", "--members=manual")) {
-            final CommandRun run = node("start", "a", option);
-            assertEquals(2, run.exitCode(), run::toString);
-            assertTrue(run.err().contains(option.split("=", -1)[0] + ": add --"), run::toString);
-        }
-    }
-
     /** A pipe holds 64 KiB. */
     @Test
     @Tag("nightly")

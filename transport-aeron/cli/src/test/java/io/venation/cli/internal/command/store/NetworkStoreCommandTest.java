@@ -36,6 +36,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses the store of a network with one node. */
 @Timeout(180)
@@ -72,17 +74,11 @@ final class NetworkStoreCommandTest {
         assertEquals(1, run.err().lines().count(), run::toString);
     }
 
-    private Threaded start() throws Exception {
-        final Threaded node = Threaded.start(
-                "node",
-                "start",
-                "--dir",
-                path("node"),
-                "--listen",
-                address,
-                "--page",
-                String.valueOf(port + PORT_COUNT),
-                "--store");
+    private Threaded start(final String... options) throws Exception {
+        final List<String> words = new ArrayList<>(List.of("node", "start", "--dir", path("node"), "--listen", address));
+        words.addAll(List.of("--page", String.valueOf(port + PORT_COUNT), "--store"));
+        words.addAll(List.of(options));
+        final Threaded node = Threaded.start(words.toArray(String[]::new));
         node.waitFor(() -> node.err().contains(" runs at " + address));
         return node;
     }
@@ -145,9 +141,38 @@ final class NetworkStoreCommandTest {
         assertFails("", run("node", "store", "ls"));
     }
 
+    /** A read of the current state is a command of the ledger, so it raises the height. */
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldAskTheLedgerForEachNameUnlessNamesMayBeStale(final boolean isStale) throws Exception {
+        final int requestCount = 20;
+        final Path file = Files.createDirectory(folder.resolve("source")).resolve("a.txt");
+        try (Threaded node = isStale ? start("--stale-names") : start()) {
+            for (final String text : List.of("old", "new")) {
+                Files.writeString(file, text);
+                succeed("snapshot", "create", "site", path("source"), "--replace");
+                if (isStale) {
+                    node.waitFor(() -> page("site", "/a.txt").endsWith(text));
+                }
+                assertTrue(page("site", "/a.txt").endsWith(text));
+            }
+            final int before = height();
+            for (int i = 0; i < requestCount; i++) {
+                assertTrue(page("site", "/a.txt").endsWith("new"));
+            }
+            final int commandCount = height() - before;
+            assertEquals(isStale, commandCount < requestCount, commandCount + " commands");
+        }
+    }
+
+    private int height() throws IOException {
+        final CommandRun put = CommandRun.of("ledger", "put", "key", "value", "--json", "--dir", path("node"));
+        return (int) JSON.std.mapFrom(put.out()).get("height");
+    }
+
     @Test
     void shouldRejectAWrongNumberOfCopies() {
-        assertMisused("--copies: add --store", "--copies", "2");
         assertMisused("must be from 1 to 7", "--store", "--copies", "0");
         assertMisused("must be from 1 to 7", "--store", "--copies", "8");
     }
