@@ -24,12 +24,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -339,6 +348,60 @@ final class SitesTest {
         }
         a.link.promote(LinkProtocol.streamName(a.broker.directory));
         assertEquals(4L, a.produce(Wire.batch(7, 0, 1, "lost", "lost")));
+    }
+
+    /** A switchover alone removes no record, so the refusal needs an earlier failover. */
+    @Test
+    @Tag("slow")
+    void shouldLetAGroupJoinAgainAndContinueAfterARefusedCommit() throws Exception {
+        start(2);
+        final Site a = sites.getFirst();
+        final Site b = sites.getLast();
+        try (Wire wire = a.broker.connect()) {
+            assertEquals(Errors.NONE, wire.commit(Wire.commitRequest("billing", 1, LeaderEpochs.FIRST)));
+        }
+        sites.forEach(Site::disconnect);
+        continueAlone(a);
+        assertEquals(1L, a.produce(Wire.plain("lost", "lost")));
+        continueAlone(b);
+        assertEquals(1L, b.produce(Wire.plain("x", "y", "z")));
+        a.connect();
+        b.connect();
+        Broker.await(() -> Files.exists(a.broker.directory.resolve("tail-1")));
+        a.awaitWatermark(4);
+        a.link.promote(LinkProtocol.streamName(a.broker.directory));
+        assertEquals(4L, a.produce(Wire.plain("last")));
+
+        final List<String> rest = List.of("x", "y", "z", "last");
+        final Map<TopicPartition, OffsetAndMetadata> afterLost =
+                Map.of(Broker.PARTITION, new OffsetAndMetadata(3, Optional.of(LeaderEpochs.FIRST), ""));
+        try (KafkaConsumer<String, String> member =
+                        a.broker.consumer("group.id", "billing", "enable.auto.commit", false);
+                Wire wire = a.broker.connect()) {
+            member.subscribe(List.of(Broker.TOPIC));
+            assertEquals(rest, values(member, rest.size()));
+            final ConsumerGroupMetadata joined = member.groupMetadata();
+            assertThrows(CommitFailedException.class, () -> member.commitSync(afterLost));
+            assertTrue(a.broker.hasLogged("refused a commit of group billing"), a.broker.log::toString);
+            assertEquals(1L, wire.committed("billing"));
+            final HeartbeatRequestData heartbeat = new HeartbeatRequestData()
+                    .setGroupId("billing")
+                    .setMemberId(joined.memberId())
+                    .setGenerationId(joined.generationId());
+            assertEquals(
+                    Errors.REBALANCE_IN_PROGRESS.code(),
+                    ((HeartbeatResponseData) wire.call(heartbeat, 3)).errorCode(),
+                    "a client that ignores the refusal must join again too");
+
+            assertEquals(rest, values(member, rest.size()));
+            assertTrue(member.groupMetadata().generationId() > joined.generationId());
+            member.commitSync();
+            assertEquals(5L, wire.committed("billing"));
+        }
+    }
+
+    private static List<String> values(final KafkaConsumer<String, String> consumer, final int count) {
+        return Broker.poll(consumer, count).stream().map(ConsumerRecord::value).toList();
     }
 
     @Test
