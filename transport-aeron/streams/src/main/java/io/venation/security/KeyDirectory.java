@@ -68,6 +68,8 @@ public final class KeyDirectory {
     private final Map<String, Contents> lastContents = new ConcurrentHashMap<>();
     private final AtomicReference<String> loggedFault = new AtomicReference<>("");
     private volatile Listed lastListed;
+    /** The nodes of the file that were last in effect. */
+    private volatile TrustedNodes lastGranted = TrustedNodes.parse("");
     /** Returns the nodes that are trusted without a line in the file. */
     private volatile Supplier<List<TrustedNode>> members = List::of;
 
@@ -242,19 +244,40 @@ public final class KeyDirectory {
     }
 
     /**
-     * Returns the trusted nodes.
+     * Returns the trusted nodes. If the list has changed and is refused, only the nodes with unchanged lines remain.
      *
      * @return the nodes of the file, then those of {@link #trustMembers} that were not {@link #remove removed}.
-     * @throws IOException if the list cannot be read, or if other users can access the directory.
+     * @throws IOException if the list cannot be read, or if other users can access the directory, and no node remains.
      */
     public TrustedNodes trusted() throws IOException {
-        final TrustedNodes nodes = listed(); // first, because remove() changes that file last
+        final TrustedNodes nodes = granted(); // first, because remove() changes that file last
         final Set<NodeId> refused = refused();
         final NodeKey own = key;
         if (own != null) {
             refused.remove(own.id()); // commands reach their own node with this key
         }
         return nodes.and(members.get(), refused);
+    }
+
+    /** Returns the nodes of the file that are in effect. A refused file adds none, and keeps none whose line is gone. */
+    private TrustedNodes granted() throws IOException {
+        final TrustedNodes last = lastGranted;
+        try {
+            final TrustedNodes nodes = listed();
+            lastGranted = nodes;
+            return nodes;
+        } catch (final IOException e) {
+            final TrustedNodes nodes = last.retain(contents(TRUSTED).array(), e.getMessage());
+            lastGranted = nodes;
+            if (nodes.nodes().isEmpty()) {
+                throw e;
+            }
+            if (!nodes.faults().equals(last.faults())) {
+                LoggerFactory.getLogger(KeyDirectory.class)
+                        .warn("only the nodes with unchanged lines are trusted: {}", e.getMessage());
+            }
+            return nodes;
+        }
     }
 
     /** Returns the nodes that were removed. */

@@ -93,6 +93,18 @@ public final class TrustedNodes {
         return new TrustedNodes(List.of(new Line("", null, fault)));
     }
 
+    /** Returns the nodes whose lines are still in a file that is refused for a fault. */
+    TrustedNodes retain(final byte[] file, final String fault) {
+        final Set<String> texts = TypedText.readableLines(file, KeyDirectory.TRUSTED).stream()
+                .map(TypedText.Line::text)
+                .collect(Collectors.toSet());
+        final List<Line> unchanged = new ArrayList<>(unreadable(fault).lines);
+        lines.stream()
+                .filter(line -> line.node() != null && texts.contains(TypedText.strip(line.text())))
+                .forEach(unchanged::add);
+        return new TrustedNodes(unchanged);
+    }
+
     /** Returns why a connection to a removed node ends. An invalid line may be the cause. */
     public String removal(final String name) {
         return name + " is no longer trusted here" + (faults().isEmpty() ? "" : ": " + faults().getFirst());

@@ -13,6 +13,7 @@ import io.venation.security.internal.SecureListener;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -141,6 +142,29 @@ class KeyDirectoryTest {
         }
         Files.writeString(list, "stranger " + NodeKey.generate().id() + " operate");
         assertEquals(List.of(), keys.trustedOrNone().nodes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepOnlyUnchangedNodesWhileTheListIsRefused(final boolean isOpenToAll) throws IOException {
+        for (final String name : List.of("same", "gone", "changed")) {
+            keys.trust(name, NodeKey.generate().id(), "", "read:" + name);
+        }
+        final TrustedNode same = keys.trusted().find("same");
+        final Path list = path.resolve("trusted");
+        final String valid = Files.readString(list);
+        final String changed = valid.replaceAll("gone .*", "new " + keys.key().id() + " operate")
+                .replace("read:changed", "read:*");
+        Files.setAttribute(path, "unix:mode", isOpenToAll ? 0777 : 0700);
+        for (final String text : List.of(changed, valid)) {
+            Files.writeString(list, (isOpenToAll ? "# office\n" : "# Büro\n") + text, StandardCharsets.ISO_8859_1);
+            assertEquals(List.of(same), keys.trusted().nodes());
+            assertEquals(1, keys.trusted().faults().size());
+            assertThrows(IOException.class, () -> keys.remove("same"));
+        }
+        Files.setAttribute(path, "unix:mode", 0700);
+        Files.writeString(list, valid);
+        assertEquals(3, keys.trusted().nodes().size());
     }
 
     @Test

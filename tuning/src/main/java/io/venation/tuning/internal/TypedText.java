@@ -148,6 +148,22 @@ public final class TypedText {
         return lines;
     }
 
+    /** Returns the lines that are text, from the contents of a file that may be damaged. */
+    public static List<Line> readableLines(final byte[] bytes, final String file) {
+        final List<Line> lines = new ArrayList<>();
+        try {
+            final TypedText text = new TypedText(new ByteArrayInputStream(bytes), file, INNER_RETURN);
+            for (Line line = text.nextOfAnyBytes(); line != null; line = text.nextOfAnyBytes()) {
+                if (!line.exact.contains(NO_TEXT)) {
+                    lines.add(line);
+                }
+            }
+        } catch (final IOException _) {
+            // a line is too long, so the rest is unreadable
+        }
+        return lines;
+    }
+
     /**
      * Reads a line.
      *
@@ -155,14 +171,19 @@ public final class TypedText {
      * @throws IOException as {@link #read(Path)}.
      */
     public Line next() throws IOException {
+        final Line line = nextOfAnyBytes();
+        if (line != null && line.exact.contains(NO_TEXT)) {
+            throw refusal(lineCount, "is not text in " + charset + ". Save the file as UTF-8");
+        }
+        return line;
+    }
+
+    private Line nextOfAnyBytes() throws IOException {
         if (pending.isEmpty() && !readToLineFeed()) {
             return null;
         }
         lineCount++;
         final String text = pending.remove();
-        if (text.contains(NO_TEXT)) {
-            throw refusal(lineCount, "is not text in " + charset + ". Save the file as UTF-8");
-        }
         // Joined files have a mark on later lines too.
         return new Line(file, lineCount, text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text);
     }

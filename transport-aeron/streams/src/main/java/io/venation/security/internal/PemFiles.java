@@ -4,6 +4,7 @@ import io.venation.tuning.internal.TypedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -21,6 +22,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.PSSParameterSpec;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -31,7 +33,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -49,8 +50,14 @@ public final class PemFiles {
      *
      * @param context      for either end of a connection.
      * @param certificates whose expiry matters, by file.
+     * @param keys         of this end, or null.
+     * @param issuers      that this end trusts, or null for those of the JDK.
      */
-    public record Tls(SSLContext context, Map<Path, List<X509Certificate>> certificates) {
+    public record Tls(
+            SSLContext context,
+            Map<Path, List<X509Certificate>> certificates,
+            KeyManagerFactory keys,
+            List<X509Certificate> issuers) {
         /** Returns the warnings of {@link CertificateExpiry}. They stop nothing, because the clock can be wrong. */
         public List<String> warnings(final Instant now) {
             return certificates.entrySet().stream()
@@ -71,38 +78,62 @@ public final class PemFiles {
      */
     public static WatchedFiles<Tls> watch(final Path chainFile, final Path keyFile, final Path issuersFile)
             throws IOException {
+        final boolean watchesIssuers = issuersFile != null && Files.isRegularFile(issuersFile);
         return new WatchedFiles<>(
                 Stream.of(chainFile, keyFile, issuersFile)
                         .filter(Objects::nonNull)
                         .distinct()
                         .toList(),
                 () -> read(chainFile, keyFile == null ? chainFile : keyFile, issuersFile),
+                (last, lines) -> watchesIssuers ? retain(last, lines.apply(issuersFile)) : last,
                 Tls::warnings);
     }
 
     private static Tls read(final Path chainFile, final Path keyFile, final Path issuersFile) throws IOException {
         final Map<Path, List<X509Certificate>> certificates = new LinkedHashMap<>();
+        final List<X509Certificate> issuers = issuersFile == null ? null : chain(issuersFile);
+        if (issuers != null) {
+            // The file can still list an issuer that a newer one has replaced.
+            certificates.put(
+                    issuersFile, List.of(Collections.max(issuers, Comparator.comparing(X509Certificate::getNotAfter))));
+        }
+        KeyManagerFactory keys = null;
+        if (chainFile != null) {
+            certificates.put(chainFile, chain(chainFile));
+            keys = keyManagers(certificates.get(chainFile).toArray(Certificate[]::new), chainFile, keyFile);
+        }
         try {
-            TrustManager[] trust = null;
-            if (issuersFile != null) {
-                final List<X509Certificate> issuers = chain(issuersFile);
-                trust = trustManagers(issuers);
-                // The file can still list an issuer that a newer one has replaced.
-                certificates.put(
-                        issuersFile,
-                        List.of(Collections.max(issuers, Comparator.comparing(X509Certificate::getNotAfter))));
-            }
-            KeyManager[] keys = null;
-            if (chainFile != null) {
-                certificates.put(chainFile, chain(chainFile));
-                keys = keyManagers(certificates.get(chainFile).toArray(Certificate[]::new), chainFile, keyFile);
-            }
-            final SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys, trust, null);
-            return new Tls(context, certificates);
+            return new Tls(context(keys, issuers), certificates, keys, issuers);
         } catch (final GeneralSecurityException e) {
             throw new IOException("TLS: " + e.getMessage(), e);
         }
+    }
+
+    /** Trusts only the issuers whose blocks are still in the lines. A new context makes a client open new connections. */
+    private static Tls retain(final Tls tls, final List<TypedText.Line> lines) {
+        final String text = lines.stream().map(TypedText.Line::text).collect(Collectors.joining());
+        try {
+            final List<X509Certificate> issuers = new ArrayList<>();
+            for (final X509Certificate issuer : tls.issuers) {
+                final String content = Base64.getEncoder().encodeToString(issuer.getEncoded());
+                if (text.contains("-----BEGIN CERTIFICATE-----" + content + "-----END CERTIFICATE-----")) {
+                    issuers.add(issuer);
+                }
+            }
+            return issuers.equals(tls.issuers)
+                    ? tls
+                    : new Tls(context(tls.keys, issuers), tls.certificates, tls.keys, issuers);
+        } catch (final IOException | GeneralSecurityException e) {
+            throw new IllegalStateException(e); // these certificates have made a context before
+        }
+    }
+
+    private static SSLContext context(final KeyManagerFactory keys, final List<X509Certificate> issuers)
+            throws IOException, GeneralSecurityException {
+        final SSLContext context = SSLContext.getInstance("TLS");
+        context.init(
+                keys == null ? null : keys.getKeyManagers(), issuers == null ? null : trustManagers(issuers), null);
+        return context;
     }
 
     private static TrustManager[] trustManagers(final List<X509Certificate> issuers)
@@ -117,7 +148,7 @@ public final class PemFiles {
         return managers.getTrustManagers();
     }
 
-    private static KeyManager[] keyManagers(final Certificate[] chain, final Path chainFile, final Path keyFile)
+    private static KeyManagerFactory keyManagers(final Certificate[] chain, final Path chainFile, final Path keyFile)
             throws IOException {
         final List<byte[]> keys = read(keyFile, "PRIVATE KEY");
         if (keys.isEmpty()) {
@@ -138,7 +169,7 @@ public final class PemFiles {
             }
             final KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             managers.init(store, new char[0]);
-            return managers.getKeyManagers();
+            return managers;
         } catch (final GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(keyFile + ": is not the key of the first certificate in " + chainFile, e);
         }

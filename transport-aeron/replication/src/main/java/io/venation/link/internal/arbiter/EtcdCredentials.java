@@ -7,6 +7,7 @@ import io.venation.security.internal.WatchedFiles;
 import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.InvalidAlgorithmParameterException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.time.Instant;
@@ -43,7 +44,7 @@ final class EtcdCredentials {
                 : PemFiles.watch(files.certificate(), files.key(), files.issuers());
         login = files.login() == null
                 ? null
-                : new WatchedFiles<>(List.of(files.login()), () -> readLogin(files.login()));
+                : new WatchedFiles<>(List.of(files.login()), () -> readLogin(files.login()), (last, _) -> last);
     }
 
     private static Login readLogin(final Path file) throws IOException {
@@ -96,7 +97,8 @@ final class EtcdCredentials {
             if (cause instanceof CertificateExpiredException) {
                 return "the certificate of etcd has expired (" + cause.getMessage() + "). Renew it";
             }
-            isRefusedHere |= cause instanceof CertificateException;
+            isRefusedHere |= cause instanceof CertificateException
+                    || cause instanceof InvalidAlgorithmParameterException; // no issuer is left
         }
         if (isRefusedHere) {
             return start + "The certificate of etcd must name its host, and have an issuer of --arbiter-ca";

@@ -23,7 +23,8 @@ final class KafkaUsers {
 
     /** Returns the users by name. Only a later version of the file can be empty, so that the last user can be removed. */
     static WatchedFiles<Map<String, KafkaOptions.User>> watch(final Path file) throws IOException {
-        final WatchedFiles<Map<String, KafkaOptions.User>> users = new WatchedFiles<>(List.of(file), () -> read(file));
+        final WatchedFiles<Map<String, KafkaOptions.User>> users =
+                new WatchedFiles<>(List.of(file), () -> read(file), (last, lines) -> retain(last, lines.apply(file)));
         if (users.get().isEmpty()) {
             throw new CommandFailure(file + ": has no user. Add a line such as: billing PASSWORD read:orders");
         }
@@ -47,6 +48,23 @@ final class KafkaUsers {
             }
         }
         return found;
+    }
+
+    /** Returns the users that still have a line with the same password and the same permissions. */
+    private static Map<String, KafkaOptions.User> retain(
+            final Map<String, KafkaOptions.User> users, final List<TypedText.Line> lines) {
+        final Map<String, KafkaOptions.User> unchanged = new HashMap<>();
+        for (final TypedText.Line line : lines) {
+            try {
+                final KafkaOptions.User user = parse(line);
+                if (user.equals(users.get(user.name()))) {
+                    unchanged.put(user.name(), user);
+                }
+            } catch (final CommandFailure _) {
+                // a comment or an invalid line grants nothing
+            }
+        }
+        return unchanged;
     }
 
     /** No error repeats a part of the line after the name, because that can be a password. */

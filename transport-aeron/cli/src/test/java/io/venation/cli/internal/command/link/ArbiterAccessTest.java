@@ -94,6 +94,25 @@ final class ArbiterAccessTest {
     }
 
     @Test
+    void shouldStopTrustingAnIssuerThatIsGoneFromAnInvalidFile() throws Exception {
+        try (Etcd etcd = new Etcd(folder, true)) {
+            final Path issuer = Files.copy(folder.resolve("ca.pem"), folder.resolve("issuers.pem"));
+            final Failover.Files files =
+                    new Failover.Files(issuer, folder.resolve("site.pem"), folder.resolve("site.key"), null);
+            try (EtcdArbiter arbiter = new EtcdArbiter(settings(files, etcd.url()));
+                    CredentialWatch watch = new CredentialWatch(List::of, _ -> {})) {
+                arbiter.addTo(watch);
+                assertEquals("", problemOf(arbiter));
+                Files.writeString(issuer, "removed\n");
+                Polling.until(() -> !problemOf(arbiter).isEmpty());
+                assertContains("an issuer of --arbiter-ca", problemOf(arbiter));
+                Files.write(issuer, Files.readAllBytes(folder.resolve("ca.pem")));
+                Polling.until(() -> problemOf(arbiter).isEmpty());
+            }
+        }
+    }
+
+    @Test
     void shouldNameADemandedCertificateAndUseANewOne() throws Exception {
         try (Etcd etcd = new Etcd(folder, true)) {
             final Path issuer = folder.resolve("ca.pem");

@@ -20,6 +20,7 @@ import io.venation.metrics.Metric;
 import io.venation.security.internal.WatchedFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -58,7 +59,7 @@ final class KafkaCommandTest {
             value = {
                 "run --kafka 0.0.0.0:9092 | needs --kafka-cert and --kafka-users",
                 "run --acknowledge in-sync | applies only to the producers of --kafka",
-                "run --compress zstd | need --kafka",
+                "run --compress zstd | needs --kafka",
                 "run --kafka 127.0.0.1:9092 --acknowledge written | must be durable, in-sync or replicated=K",
                 "run --kafka 127.0.0.1:9092 --kafka-key key.pem | needs --kafka-cert",
                 "promote --alone | needs --force"
@@ -100,15 +101,46 @@ final class KafkaCommandTest {
         assertEquals(
                 Map.of("shop", new KafkaOptions.User("shop", "s#1", Set.of("read:orders", "write:orders"))),
                 users.get());
-        Files.setPosixFilePermissions(users("billing x read:*"), PosixFilePermissions.fromString("rw-r--r--"));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         assertContains("chmod o=", settle(users).getFirst());
         assertEquals(Set.of("shop"), users.get().keySet());
+        Files.writeString(file, "billing x read:*\n");
+        assertContains("chmod o=", settle(users).getFirst());
+        assertEquals(Map.of(), users.get());
         users("billing x read:*");
         assertEquals(List.of(), settle(users));
         assertEquals(Set.of("billing"), users.get().keySet());
         users("");
         settle(users);
+        assertEquals(Set.of("billing"), users.get().keySet(), "its writer may have just begun");
+        assertEquals(List.of(), users.poll(Instant.EPOCH.plusSeconds(3), _ -> {}));
         assertEquals(Map.of(), users.get());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"typo x raed:a", "typo x read:a*", "same y read:*", "# B\u00fcro"})
+    void shouldKeepOnlyUnchangedUsersWhileTheFileIsInvalid(final String defect) throws IOException {
+        final Path file = users("""
+                same x read:a
+                gone x read:a
+                comment x read:a
+                password x read:a
+                more x read:a
+                less x read:a,write:a
+                typo x read:a
+                """);
+        final WatchedFiles<Map<String, KafkaOptions.User>> users = KafkaUsers.watch(file);
+        Files.writeString(file, defect + """
+
+                same  x  read:a # aligned
+                #comment x read:a
+                password y read:a
+                more x read:a,write:a
+                less x read:a
+                new x read:a
+                """, StandardCharsets.ISO_8859_1);
+        assertContains(file + ": line ", settle(users).getFirst());
+        assertEquals(Map.of("same", new KafkaOptions.User("same", "x", Set.of("read:a"))), users.get());
     }
 
     @Test
