@@ -212,6 +212,7 @@ public final class LinkReadCommand extends StorageCommand {
             throw new CommandFailure(
                     directory + ": contains a byte stream, not messages. Read it without --lines and --framed");
         }
+        messages.requireNoLimit();
         return new ByteReading(
                 this, output, consumer == null ? LinkReader.open(directory, kernels()) : consumer.frames());
     }
