@@ -70,7 +70,8 @@ public final class VenationMain extends CommandGroup {
     public static final int EXIT_INCOMPLETE = 3;
 
     private static final String REPLACEMENT = "\uFFFD";
-    private static final String WITHOUT_STREAMS = "venation (inspect|ledger |node (?!start)|link (?!run|source|sink)).*";
+    private static final String WITHOUT_STREAMS =
+            "venation (inspect|ledger |node (?!start)|link (?!run|source|sink)).*";
     private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
 
     /** Settings of the logger, slf4j-simple. {@code --verbose} lowers the level. */

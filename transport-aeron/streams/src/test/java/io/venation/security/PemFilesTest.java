@@ -50,8 +50,10 @@ final class PemFilesTest {
 
     @Test
     void shouldTrustOnlyUnchangedIssuersWhileTheirFileIsInvalid() throws Exception {
-        final String gone = block("CERTIFICATE", NodeKey.generate().certificates()[0].getEncoded());
-        final String added = block("CERTIFICATE", NodeKey.generate().certificates()[0].getEncoded());
+        final String gone =
+                block("CERTIFICATE", NodeKey.generate().certificates()[0].getEncoded());
+        final String added =
+                block("CERTIFICATE", NodeKey.generate().certificates()[0].getEncoded());
         final String cutOff = gone.substring(0, 200) + "\n";
         final WatchedFiles<PemFiles.Tls> tls = PemFiles.watch(null, null, Files.writeString(file, certificate + gone));
         final PemFiles.Tls first = tls.get();

@@ -54,7 +54,9 @@ public final class LinkReadCommand extends StorageCommand {
             description = "Where to start: " + StreamPlace.FORMS + " (default: the first that is kept).")
     private StreamPlace from;
 
-    @Option(names = "--follow", description = "Wait for new data until interrupted, or until the next program in a pipe ends.")
+    @Option(
+            names = "--follow",
+            description = "Wait for new data until interrupted, or until the next program in a pipe ends.")
     private boolean follows;
 
     @Option(
@@ -126,7 +128,8 @@ public final class LinkReadCommand extends StorageCommand {
         final long generation = control.generation();
         try (StreamReading reading = open(control, consumer)) {
             start(reading, control);
-            try (ReadProgress progress = new ReadProgress(console(), output, reading, consumer, consumerName, follows)) {
+            try (ReadProgress progress =
+                    new ReadProgress(console(), output, reading, consumer, consumerName, follows)) {
                 try {
                     copy(reading, control, progress);
                 } catch (final StoreException e) {

@@ -75,7 +75,8 @@ final class NetworkStoreCommandTest {
     }
 
     private Threaded start(final String... options) throws Exception {
-        final List<String> words = new ArrayList<>(List.of("node", "start", "--dir", path("node"), "--listen", address));
+        final List<String> words =
+                new ArrayList<>(List.of("node", "start", "--dir", path("node"), "--listen", address));
         words.addAll(List.of("--page", String.valueOf(port + PORT_COUNT), "--store"));
         words.addAll(List.of(options));
         final Threaded node = Threaded.start(words.toArray(String[]::new));
