@@ -71,7 +71,7 @@ public final class VenationMain extends CommandGroup {
 
     private static final String REPLACEMENT = "\uFFFD";
     private static final String WITHOUT_STREAMS =
-            "venation (inspect|ledger |node (?!start)|link (?!run|source|sink)).*";
+            "venation (hash|inspect|keys|ledger |node (?!start)|link (?!run|source|sink)).*";
     private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
 
     /** Settings of the logger, slf4j-simple. {@code --verbose} lowers the level. */

@@ -185,6 +185,11 @@ public final class NetworkOption {
         return keys;
     }
 
+    /** Refuses the options that need keys, if no connection of the command has any. Call this after the last call of {@link #keys}. */
+    public void refuseUnused() {
+        new OptionRules(spec).unused("--password-file --tcp=auto", keys == null, "without keys");
+    }
+
     /** Returns whether a command has these options, and was given {@code --open}. */
     public static boolean isOpen(final CommandSpec command) {
         return command.mixins().values().stream()

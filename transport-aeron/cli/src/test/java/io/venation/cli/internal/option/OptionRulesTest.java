@@ -43,6 +43,9 @@ final class OptionRulesTest {
             link run @d                   | --json                                           | prints only its log
             link run @d --keys @keys      | --name=a                                         | with keys
             link source @d                | --password-file=f --tcp=AUTO                     | without keys
+            receive --into @d             | --password-file=f --tcp=auto                     | without keys
+            send @ --to 127.0.0.1:1       | --password-file=f --tcp=auto                     | without keys
+            hash @d                       | --profile=small                                  | no media driver
             link source @d --page 0       | --page-open                                      | with --page=0
             link arbiter http://127.0.0.1:1/a --pause | --resume                             | give only one
             link status @d                | --profile=small                                  | no media driver

@@ -87,9 +87,9 @@ abstract class SiteCommand extends StorageCommand {
         // A service stops at once. Its copies get the last frames after the next start.
         plan.context = new PlaneContext().closeTimeoutNs(0).errorHandler(ServeRunner::logUnlessFatal);
         plan(plan);
+        network.refuseUnused();
         new OptionRules(spec())
                 .unused("--json", true, "on a site, which prints only its log")
-                .unused("--password-file --tcp=auto", plan.keys == null, "without keys")
                 .unused("--name", plan.keys != null, "with keys, because each peer uses the name in its trust list");
         final String activity = activity(plan);
         Signals.defer();

@@ -210,6 +210,7 @@ public final class SnapshotSyncCommand extends StorageCommand {
         final HostPort peer = StoreSources.peer(source, network);
         if (peer != null) {
             network.clientKeys(peer, "choose the roots that TARGET pins");
+            network.refuseUnused();
         }
     }
 

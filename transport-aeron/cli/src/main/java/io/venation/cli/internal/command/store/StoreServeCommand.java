@@ -93,6 +93,7 @@ public final class StoreServeCommand extends SingleStoreCommand {
         // report an unusable store now, not to the first peer
         stores().recoveredReader(directory()).close();
         final KeyDirectory keys = network.keys(listen, "read all of it");
+        network.refuseUnused();
         final ServeOptions options = new ServeOptions(
                 directory(),
                 suite,

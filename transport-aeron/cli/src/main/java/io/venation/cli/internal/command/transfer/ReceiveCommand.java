@@ -155,6 +155,7 @@ public final class ReceiveCommand implements VenationCommand {
             throw new ParameterException(spec.commandLine(), "Give either --into DIR or --store DIR");
         }
         final KeyDirectory keys = network.keys(listen, "send");
+        network.refuseUnused();
         if (!permitted().isEmpty() && (keys != null || store.isPresent())) {
             final String name = permitted().iterator().next().option().substring("--".length());
             throw new ParameterException(

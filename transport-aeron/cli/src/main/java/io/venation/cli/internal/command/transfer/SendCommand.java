@@ -147,6 +147,7 @@ public final class SendCommand implements VenationCommand {
         final Console console = Console.of(spec);
         address = network.peer(to);
         keys = network.clientKeys(address, "send");
+        network.refuseUnused();
         if (store != null && (name != null || overwrites)) {
             throw new ParameterException(spec.commandLine(), "--store cannot be combined with --as or --overwrite");
         }

@@ -38,7 +38,8 @@ final class ProfileCommandTest {
                 ((Map<?, ?>) JSON.std.mapFrom(tuned.out()).get("values")).keySet());
         final Path file = folder.resolve("venation/profiles/udp.properties");
         assertEquals(1, file.getParent().toFile().list().length);
-        final CommandRun used = Forked.run(List.of(), environment, "hash", file.toString(), "--profile", "udp");
+        final CommandRun used = Forked.run(
+                List.of(), environment, "replicate", file + "", folder.resolve("copy") + "", "--profile", "udp");
         assertEquals(0, used.exitCode(), used::toString);
     }
 
@@ -81,7 +82,7 @@ final class ProfileCommandTest {
                 2,
                 CommandRun.of("tune", "ipc", "--seconds", "1", "--name", link.toString())
                         .exitCode());
-        final CommandRun device = CommandRun.of("hash", "/dev/null", "--profile", "/dev/null");
+        final CommandRun device = CommandRun.of("replicate", "a", "b", "--profile", "/dev/null");
         assertTrue(device.err().contains("not a regular file"), device::toString);
         final Path file = Files.createFile(folder.resolve("file"));
         final CommandRun below = CommandRun.of("tune", "ipc", "--name", file + "/profile");
