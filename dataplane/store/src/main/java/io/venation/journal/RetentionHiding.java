@@ -31,11 +31,13 @@ final class RetentionHiding {
 
     /**
      * Returns the time before which messages have expired. It advances in steps. Otherwise the journal would be searched at each call, and a
-     * client that has just asked for the first message would often miss it. Each stream has its steps at other moments.
+     * client that has just asked for the first message would often miss it. Each stream has its steps at other moments. They follow
+     * from its name and not from its random id, so that a simulated run repeats.
      */
-    private long cutoffMs(final long timeMs, final long ageMs) {
+    private long cutoffMs(final long timeMs, final long ageMs) throws IOException {
         final long stepMs = Math.clamp(ageMs / 10, 1, LONGEST_STEP_MS);
-        final long phaseMs = control.header().streamId().hashCode();
+        final String name = String.valueOf(directory.toRealPath().getFileName());
+        final long phaseMs = name.hashCode() * 0x9e3779b97f4a7c15L >>> Integer.SIZE; // separates similar names
         return ageMs >= timeMs ? 0 : timeMs - ageMs - Math.floorMod(timeMs + phaseMs, stepMs);
     }
 

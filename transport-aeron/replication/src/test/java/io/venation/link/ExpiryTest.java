@@ -76,6 +76,26 @@ final class ExpiryTest {
         assertTrue(log.getFirst().contains("5 messages that consumer billing has not read"), log::toString);
     }
 
+    /** The simulator cannot repeat a run in which the random id of a stream chooses that moment. */
+    @Test
+    void shouldChooseTheMomentOfAStepByTheNameOfTheStream(@TempDir(factory = MemoryFolder.class) final Path sites)
+            throws IOException {
+        final long cutoffMs = cutoffOfNewStream(sites.resolve("a/orders-0"));
+        assertEquals(cutoffMs, cutoffOfNewStream(sites.resolve("b/orders-0")));
+        assertTrue(Math.abs(cutoffMs - cutoffOfNewStream(sites.resolve("a/orders-1"))) > 1_000);
+    }
+
+    private long cutoffOfNewStream(final Path stream) throws IOException {
+        try (MessageJournal journal = new MessageJournal(Files.createDirectories(stream), false)) {
+            journal.batch(10, 10);
+        }
+        Files.setLastModifiedTime(SegmentFiles.path(stream, 0), FileTime.fromMillis(WRITTEN_MS));
+        try (JournalControl other = JournalControl.open(stream)) {
+            RetentionText.add(Retention.ALL, "1h").apply(stream, other, WRITTEN_MS, 0, log::add);
+            return other.get(Gauge.EXPIRY_CHECKED_MS);
+        }
+    }
+
     @Test
     void shouldIgnoreAJumpOfTheClock() throws IOException {
         LIMITS.apply(directory, control, WRITTEN_MS + 86_400_000, 0, log::add);
