@@ -40,12 +40,14 @@ final class BenchMessagesTest {
                 "--lone=10",
                 "--json",
                 "--dir=" + directory));
-        assertEquals(21, rows.size());
+        assertEquals(25, rows.size());
         assertEquals(
                 List.of(
                         "ipc venation",
                         "ipc raw",
                         "ipc venation / raw",
+                        "ipc seal",
+                        "ipc venation / seal",
                         "ipc-exclusive venation-exclusive",
                         "ipc-exclusive raw",
                         "ipc-exclusive venation-exclusive / raw",

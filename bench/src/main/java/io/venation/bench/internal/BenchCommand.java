@@ -1,6 +1,7 @@
 package io.venation.bench.internal;
 
 import io.venation.bench.internal.commit.BenchCommitCommand;
+import io.venation.bench.internal.hosts.BenchHostsCommand;
 import io.venation.bench.internal.kernel.BenchKernelsCommand;
 import io.venation.bench.internal.lan.BenchLanCommand;
 import io.venation.bench.internal.ledger.BenchLedgerCommand;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Spec;
             BenchKernelsCommand.class,
             BenchReplicateCommand.class,
             BenchMessagesCommand.class,
+            BenchHostsCommand.class,
             BenchIpcCommand.class,
             BenchUdpCommand.class,
             BenchRingCommand.class,

@@ -67,8 +67,8 @@ public final class BenchKernelsCommand implements VenationCommand {
             names = "--algorithm",
             paramLabel = "NAME",
             split = ",",
-            description = "Measure only these: blake3, blake3-keyed, sha3, r96, seal, seal-chain, receipt-ids, "
-                    + "receipt-chain (default: all).")
+            description = "Measure only these: blake3, blake3-keyed, sha3, r96, seal, seal-short, seal-chain, "
+                    + "receipt-ids, receipt-chain (default: all).")
     private List<String> algorithms = Workload.labels();
 
     @Option(

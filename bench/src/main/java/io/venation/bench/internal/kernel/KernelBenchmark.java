@@ -30,7 +30,7 @@ import org.openjdk.jmh.annotations.State;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class KernelBenchmark {
     /** Algorithm to measure: the label of a {@code Workload}. */
-    @Param({"blake3", "blake3-keyed", "sha3", "r96", "seal", "seal-chain", "receipt-ids", "receipt-chain"})
+    @Param({"blake3", "blake3-keyed", "sha3", "r96", "seal", "seal-short", "seal-chain", "receipt-ids", "receipt-chain"})
     public String algorithm;
 
     /** Implementation to measure: native (C), vector (Vector API) or scalar (plain Java). */
@@ -60,7 +60,7 @@ public class KernelBenchmark {
     /** Selects the kernels and compares their output with the output of the scalar kernels. */
     @Setup
     public void prepare() {
-        Arrays.fill(payloadLengths, FrameKernels.FRAME_LENGTH);
+        Arrays.fill(payloadLengths, Workload.of(algorithm).length());
         final byte[] expected = answer("scalar");
         if (mechanism.equals("native")) {
             NativeLibrary.ensureAvailable();
@@ -85,7 +85,7 @@ public class KernelBenchmark {
             case BLAKE3_KEYED -> this::blake3Keyed;
             case SHA3 -> this::sha3;
             case R96 -> this::r96;
-            case SEAL -> this::seal;
+            case SEAL, SEAL_SHORT -> this::seal;
             case SEAL_CHAIN -> this::sealAndChain;
             case RECEIPT_IDS -> this::receiptIds;
             case RECEIPT_CHAIN -> this::receiptChain;

@@ -17,7 +17,7 @@ import org.openjdk.jmh.results.RunResult;
  * @param gbPerSMin              speed of the slowest iteration.
  * @param gbPerSMax              speed of the fastest iteration.
  * @param runs                   number of iterations.
- * @param nsPerFrame             time for 12,288 bytes or for one receipt, in nanoseconds.
+ * @param nsPerFrame             time for a frame or a receipt, in nanoseconds.
  * @param bytesAllocatedPerFrame bytes allocated on the Java heap per frame.
  */
 record KernelFigure(

@@ -75,6 +75,7 @@ final class KernelRatios {
                 line(seal.get(), both, "1/(1/BLAKE3 + 1/R96)");
             }
         }
+        row(kernel("seal", "vector", BATCH), kernel("seal", "native", BATCH), "the fastest native kernel");
     }
 
     /** Returns the fastest result of a mechanism, over all instruction sets and widths, with this batch size. */

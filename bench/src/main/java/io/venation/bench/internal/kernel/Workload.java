@@ -12,6 +12,8 @@ public enum Workload {
     SHA3(true, true, FrameKernels.FRAME_LENGTH),
     R96(true, false, FrameKernels.FRAME_LENGTH),
     SEAL(true, true, FrameKernels.FRAME_LENGTH),
+    /** Seals frames that are empty except for one short message. */
+    SEAL_SHORT(false, true, 100),
     /** Seals frames and appends each receipt to the chain, as a transfer does. */
     SEAL_CHAIN(false, false, FrameKernels.FRAME_LENGTH),
     RECEIPT_IDS(false, false, FrameKernels.RECEIPT_LENGTH),
@@ -40,7 +42,7 @@ public enum Workload {
         return loneFrame;
     }
 
-    /** Returns the number of bytes hashed per frame or receipt. */
+    /** Returns the number of bytes of each payload or receipt. */
     int length() {
         return length;
     }

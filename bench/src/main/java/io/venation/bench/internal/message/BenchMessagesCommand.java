@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Parts:",
-            "  ipc         rate between two threads, and that of plain Aeron",
+            "  ipc         rate between two threads, of plain Aeron, and of the seal",
             "  journal     rate with fsync, and that of Chronicle Queue without",
             "  replicated  rate to a second site (--mtu 1440), and that of Kafka",
             "  round-trip  time of a lone message over IPC, and that of a frame",

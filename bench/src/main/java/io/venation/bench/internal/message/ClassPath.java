@@ -36,7 +36,7 @@ public final class ClassPath {
     }
 
     /** Returns a command that runs a class of the benchmarks with the jars of another build, and with no class of this one's product. */
-    static List<String> ofOtherBuild(final Path lib, final Class<?> main, final String... arguments) {
+    public static List<String> ofOtherBuild(final Path lib, final Class<?> main, final String... arguments) {
         return command(
                 List.of(lib + "/*", of(main).toString(), of(Histogram.class).toString()), main.getName(), arguments);
     }

@@ -13,9 +13,11 @@ import io.venation.aeron.internal.ChannelProfile;
 import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.stream.AeronWays;
 import io.venation.bench.internal.stream.FrameWay;
+import io.venation.bench.internal.stream.SealWay;
 import io.venation.bench.internal.stream.ThreadPair;
 import io.venation.bench.internal.stream.Throughput;
 import io.venation.cli.internal.process.CommandFailure;
+import io.venation.frame.LatticeFrame;
 import io.venation.message.MessageHandler;
 import io.venation.message.MessagePublisher;
 import java.io.IOException;
@@ -26,12 +28,22 @@ import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
-/** Compares the rate of verified messages over IPC with that of plain Aeron. Both use {@code offer} and {@code poll}. */
-final class IpcRate {
+/**
+ * Compares the rate of verified messages over IPC with that of plain Aeron. Both use {@code offer} and {@code poll}. The seal alone gives
+ * the upper limit.
+ */
+public final class IpcRate {
     private static final int POLL_LIMIT = 256;
     private static final String EXCLUSIVE = "venation-exclusive";
 
     private IpcRate() {}
+
+    /** Measures messages of one length. */
+    public static void measure(
+            final int length, final int rounds, final long turnNs, final long warmUpNs, final BenchOutput output)
+            throws IOException, InterruptedException, ExecutionException {
+        measure(new Plan(List.of(length), rounds, turnNs, warmUpNs, 0, null), output);
+    }
 
     static void measure(final Plan plan, final BenchOutput output)
             throws IOException, InterruptedException, ExecutionException {
@@ -43,6 +55,7 @@ final class IpcRate {
                     ways.add(new Verified(EXCLUSIVE, plane, ways.size() + 1, length));
                     ways.add(new Raw(plane, ways.size() + 1, length));
                 }
+                final SealWay seal = new SealWay();
                 plan.repeat(figures -> {
                             for (final Way way : ways) {
                                 final double rate = Throughput.burstPerSecond(threads, way, plan.turnNs());
@@ -52,6 +65,11 @@ final class IpcRate {
                                 if (!way.variant.equals(RatioTable.VENATION)) {
                                     figures.add("ipc-exclusive", way.length, way.variant, rate, RatioTable.RATE);
                                 }
+                            }
+                            final double sealed =
+                                    LatticeFrame.LENGTH * Throughput.burstPerSecond(threads, seal, plan.turnNs());
+                            for (final int length : plan.lengths()) {
+                                figures.add("ipc", length, "seal", sealed / length, RatioTable.RATE);
                             }
                         })
                         .print(output, "IPC, from one thread to another. Only Venation seals and verifies");

@@ -29,11 +29,11 @@ import picocli.CommandLine.Spec;
 /** Measures the figures of the manual, and writes their tables and plots: {@code venation bench publish}. */
 @Command(
         name = "publish",
-        description = "Measure the figures of the manual, and write their tables and plots (about 55 minutes).",
+        description = "Measure the figures of the manual, and write their tables and plots (about an hour).",
         footer = {
             "",
             "It replaces the marked tables of DIR/performance.md, or adds them, and draws commit.svg, delay.svg and kernels.svg."
-                    + " The parts commit, failover, ethernet and wan need Linux and root, and failover needs etcd. `bench messages --help` tells how to get Kafka.",
+                    + " The parts commit, failover, hosts, ethernet and wan need Linux and root, and failover needs etcd. `bench messages --help` tells how to get Kafka.",
             "",
             "To measure this machine, run: sudo ./venation bench publish figures --results figures/json"
         })
@@ -53,7 +53,7 @@ public final class BenchPublishCommand implements VenationCommand {
             paramLabel = "PART",
             split = ",",
             description =
-                    "Tables to measure: commit, failover, ethernet, wan, messages, streams, kernels, store (default: all).")
+                    "Tables to measure: commit, failover, hosts, ethernet, wan, messages, streams, kernels, store (default: all).")
     private List<String> parts;
 
     @Option(

@@ -148,6 +148,7 @@ public final class BenchGuardCommand implements VenationCommand {
         }
         if (hasNative && isAll) {
             parts.add(GuardedRatios::commit);
+            parts.add(GuardedRatios::roundTrip);
         }
         if (StreamCost.isAvailable() && (isAll || slowStream)) {
             parts.add(isLong -> GuardedRatios.stream(isLong, isDoubled));

@@ -18,6 +18,8 @@ final class Guard {
     /** The processor time of {@link io.venation.bench.internal.lan.StreamCost}. */
     static final String STREAM = "stream cost reference / sealed";
 
+    static final String ROUND_TRIP = "round trip aeron / encrypted";
+
     /** Names the baselines that hold on all processors. Those of a known processor replace them. */
     private static final String ANY = "any";
     /** Lists the processors on which the baselines of an instruction set hold. */

@@ -4,6 +4,7 @@ import static io.venation.bench.internal.survey.Guard.ROUNDS;
 
 import io.venation.aeron.LatticePlane;
 import io.venation.bench.internal.commit.CommitSites;
+import io.venation.bench.internal.hosts.Hosts;
 import io.venation.bench.internal.kernel.KernelBenchmark;
 import io.venation.bench.internal.kernel.SealedBatch;
 import io.venation.bench.internal.kernel.Workload;
@@ -38,6 +39,8 @@ final class GuardedRatios {
 
     private static final int STREAM_TURNS = 2;
     private static final long COMMIT_TURN_NS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final long ECHO_TURN_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final int ECHO_WARM_UP_ROUNDS = 6;
     /** With a lower floor, the ratio would depend on the disk more than on the link. */
     private static final double SHORTEST_FLOOR_US = 250;
     /** A round trip has two seals and two verifications. */
@@ -229,6 +232,12 @@ final class GuardedRatios {
         return floor.min() < SHORTEST_FLOOR_US
                 ? Map.of()
                 : Map.of("commit floor / embedded link", ratio(floor, times.get("embedded")));
+    }
+
+    /** Compares the round trip of an encrypted message between two hosts with that of plain Aeron. */
+    static Map<String, double[]> roundTrip(final boolean isLong) throws IOException, InterruptedException {
+        final long turnNs = (isLong ? LONG_FACTOR : 1) * ECHO_TURN_NS;
+        return Map.of(Guard.ROUND_TRIP, Hosts.roundTripRatios(ECHO_WARM_UP_ROUNDS, ROUNDS, turnNs));
     }
 
     /** Returns the speed of a thread that does one kind of work after the other. */

@@ -32,6 +32,9 @@
  * loopback as a network path. A lost wake-up more than doubles it. The guard omits the ratio if the floor is below 0.25 ms, because the
  * ratio would then show the speed of the disk.
  *
+ * <p>The round trip is the median of {@code bench hosts --parts round-trip}, on the same network as the commit. It fails if it is 1.7
+ * times Aeron's in each round. A driver that sleeps for 0.2 ms before it sends takes at least twice as long as Aeron.
+ *
  * <p>{@code guard.json} has three kinds of sections. {@code any} has cautious estimates for all processors. The section
  * of an instruction set, such as {@code avx512/512}, holds on the processors in its list {@code processors}, by the
  * {@code model name} of {@code /proc/cpuinfo}; {@code --update} prints its ratios. The section of one processor and its

@@ -35,7 +35,7 @@ public final class SiteKeys {
         trust(Site.B, Site.A, permissions);
     }
 
-    private KeyDirectory keys(final Site site) {
+    public KeyDirectory keys(final Site site) {
         return new KeyDirectory(folder.resolve("keys-" + site), new char[0]);
     }
 

@@ -91,6 +91,7 @@ final class KernelPlotTest {
                 figure("r96", "scalar", "-", 16, 1),
                 figure("r96", "peer:table-256", "-", 1, 1.5),
                 figure("seal", "native", "avx512", 16, 1.8),
+                figure("seal", "vector", "512", 16, 0.9),
                 figure("sha3", "native", "avx512", 16, 2));
         final String table = String.join("\n", KernelRatios.table(figures));
         for (final String row : List.of(
@@ -99,6 +100,7 @@ final class KernelPlotTest {
                 "blake3 native avx512 3.000 1.50 peer:official-c@12288",
                 "r96 native avx512 × 16 3.000 2.00 the best scalar table: peer:table-256, 1.500 GB/s",
                 "seal native avx512 × 16 1.800 0.90 1/(1/BLAKE3 + 1/R96), 2.000 GB/s",
+                "0.900 0.50 the fastest native kernel: native avx512 × 16, 1.800 GB/s",
                 "sha3 native avx512 × 16 2.000 - peer:xkcp-times8, absent")) {
             assertTrue(table.replaceAll(" +", " ").contains(row), () -> row + " is not in\n" + table);
         }

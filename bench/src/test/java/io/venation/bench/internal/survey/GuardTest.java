@@ -55,6 +55,16 @@ final class GuardTest {
         assertTrue(passes(Guard.STREAM, new double[] {1, 5, 1}, DOUBLED));
     }
 
+    /** Aeron takes 112 µs. A driver that sleeps for 200 µs adds half of that in each direction, on average. */
+    @Test
+    void shouldFailADriverThatSleepsBeforeItSends() throws Exception {
+        final Guard guard = new Guard("unknown", UNKNOWN_ISA);
+        final double[] sleeping = {112 / 230.0, 112 / 230.0, 112 / 230.0};
+        final double[] disturbed = {112 / 3_000.0, 112 / 67.0, 112 / 900.0};
+        assertFalse(guard.check(_ -> Map.of(Guard.ROUND_TRIP, sleeping)).getFirst().isOk());
+        assertTrue(guard.check(_ -> Map.of(Guard.ROUND_TRIP, disturbed)).getFirst().isOk());
+    }
+
     @Test
     void shouldCheckRatiosThatDependOnTheProcessorOnlyWithItsBaseline() throws Exception {
         final Guard.Part part = _ -> Map.of("ipc sealed / raw", new double[3]);

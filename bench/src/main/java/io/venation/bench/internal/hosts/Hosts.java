@@ -1,0 +1,175 @@
+package io.venation.bench.internal.hosts;
+
+import io.venation.aeron.PlaneContext;
+import io.venation.aeron.internal.ChannelProfile;
+import io.venation.bench.internal.measure.Check;
+import io.venation.bench.internal.measure.Figures;
+import io.venation.bench.internal.message.ClassPath;
+import io.venation.bench.internal.message.RatioTable;
+import io.venation.bench.internal.message.Requests;
+import io.venation.bench.internal.wan.EmulatedLine;
+import io.venation.bench.internal.wan.EmulatedLine.Command;
+import io.venation.bench.internal.wan.EmulatedLine.Site;
+import io.venation.bench.internal.wan.SiteKeys;
+import io.venation.cli.internal.process.ChildJvm;
+import io.venation.cli.internal.trial.ReservedPorts;
+import io.venation.nativehash.internal.ProcessDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Runs a sender and a receiver for each variant of a part, and gives the variants turns. One thread. */
+public final class Hosts implements AutoCloseable {
+    private static final String AERON = "peer:aeron";
+    private static final int PORT_COUNT = 16;
+
+    /** Names a figure of each variant. */
+    record Row(String what, int length, String unit) {}
+
+    private record Host(Command command, String address) {}
+
+    private record Variant(String name, Host sender, Host receiver) {}
+
+    private final Part part;
+    private final boolean hasNamespaces = EmulatedLine.ethernetUnavailabilityCause() == null;
+    private final SiteKeys keys;
+    private final EmulatedLine line;
+    private final List<Variant> variants = new ArrayList<>();
+    private final Map<Host, Integer> lineCounts = new HashMap<>();
+    private int nextPort;
+
+    /** Opens the line in an empty folder. Without root, that is loopback. */
+    Hosts(final Part part, final Path folder) throws IOException, InterruptedException {
+        this.part = part;
+        keys = new SiteKeys(folder, "publish:" + End.STREAM_ID);
+        try (ReservedPorts ports = new ReservedPorts(0, PORT_COUNT)) {
+            nextPort = ports.first();
+        }
+        line = hasNamespaces
+                ? EmulatedLine.startEthernet(EmulatedLine.compile(folder), folder, true)
+                : EmulatedLine.startLoopback(folder);
+    }
+
+    static ProcessDirectory newFolder() throws IOException {
+        return ProcessDirectory.create(Path.of(System.getProperty("java.io.tmpdir")));
+    }
+
+    /** Starts the variants, and connects their hosts. The folder contains the jars of another build, or is null. */
+    void start(final Path otherLib) throws IOException, InterruptedException {
+        add(RatioTable.VENATION, null);
+        add(AERON, null);
+        if (otherLib != null) {
+            add("other build", otherLib);
+        }
+        for (final Variant variant : variants) {
+            nextLine(variant.sender);
+            nextLine(variant.receiver);
+        }
+        for (final Variant variant : variants) {
+            connect(variant.sender, variant.receiver);
+            connect(variant.receiver, variant.sender);
+        }
+    }
+
+    private void add(final String name, final Path lib) throws IOException {
+        variants.add(new Variant(name, startHost(name, lib, Site.A), startHost(name, lib, Site.B)));
+    }
+
+    private Host startHost(final String name, final Path lib, final Site site) throws IOException {
+        final String address = line.address(site) + ":" + nextPort++;
+        final String role = site == Site.A ? HostProcess.SENDER : "receiver";
+        final String[] arguments = {
+            name.startsWith(AERON) ? HostProcess.AERON : RatioTable.VENATION,
+            part.waiting().name(),
+            role,
+            keys.keys(site).path().toString(),
+            address
+        };
+        final List<String> command = new ArrayList<>(
+                lib == null
+                        ? ChildJvm.command(HostProcess.class.getName(), arguments)
+                        : ClassPath.ofOtherBuild(lib, HostProcess.class, arguments));
+        if (!hasNamespaces) {
+            command.add(1, "-D" + PlaneContext.MTU_LENGTH_PROPERTY + "=" + ChannelProfile.NETWORK_MTU);
+        }
+        return new Host(line.start(site, "the " + role + " of " + name, command), address);
+    }
+
+    private void connect(final Host from, final Host to) throws IOException, InterruptedException {
+        from.command.tell(HostProcess.CONNECT + " " + to.address);
+        nextLine(from);
+    }
+
+    private String nextLine(final Host host) throws IOException, InterruptedException {
+        return host.command.awaitLines(lineCounts.merge(host, 1, Integer::sum)).getLast();
+    }
+
+    /** Returns the figures of each variant. The loads of the part share the time that a variant has in a round. */
+    Figures<Row> measure(final int warmUpRounds, final int rounds, final long variantNs)
+            throws IOException, InterruptedException {
+        final Figures<Row> figures = new Figures<>();
+        figures.measure(warmUpRounds, rounds, round -> {
+            final boolean isEven = round % 2 == 0;
+            for (final Load load : part.loads()) {
+                for (final Variant variant : isEven ? variants : variants.reversed()) {
+                    turn(
+                            figures,
+                            variant,
+                            round < 0 && isEven ? load.hurried() : load,
+                            variantNs / part.loads().size());
+                }
+            }
+        });
+        return figures;
+    }
+
+    private void turn(final Figures<Row> figures, final Variant variant, final Load load, final long durationNs)
+            throws IOException, InterruptedException {
+        variant.receiver.command.tell(load.request(durationNs));
+        nextLine(variant.receiver);
+        variant.sender.command.tell(load.request(durationNs));
+        TimeUnit.NANOSECONDS.sleep(durationNs); // a poll of the answer would disturb the turn
+        variant.sender.command.requireAlive();
+        final double[] received = Requests.numbers(nextLine(variant.receiver));
+        final double[] sent = Requests.numbers(nextLine(variant.sender));
+        Check.that(sent[0] == received[0], variant.name + " has not delivered each message once");
+        if (load.kind() == Load.Kind.FULL) {
+            figures.add(new Row(part.toString(), load.length(), "messages/s"), variant.name, received[1]);
+        } else {
+            final boolean isEcho = load.kind() == Load.Kind.ECHO;
+            final String what = isEcho ? part.toString() : part + "-" + 1_000_000_000 / load.stepNs() + "/s";
+            final double[] timed = isEcho ? sent : received;
+            figures.add(new Row(what + "-p50", load.length(), "us"), variant.name, timed[2] / 1e3);
+            figures.add(new Row(what + "-p99", load.length(), "us"), variant.name, timed[3] / 1e3);
+        }
+    }
+
+    /** Returns Aeron's median round trip divided by Venation's, in each round. */
+    public static double[] roundTripRatios(final int warmUpRounds, final int rounds, final long turnNs)
+            throws IOException, InterruptedException {
+        try (ProcessDirectory folder = newFolder();
+                Hosts hosts = new Hosts(Part.ROUND_TRIP, folder.path())) {
+            hosts.start(null);
+            final var medians = hosts.measure(warmUpRounds, rounds, turnNs)
+                    .row(new Row(Part.ROUND_TRIP + "-p50", Load.LONE.length(), "us"));
+            return medians.get(AERON).over(medians.get(RatioTable.VENATION)).values();
+        }
+    }
+
+    /** Describes the network and the part. */
+    @Override
+    public String toString() {
+        return (hasNamespaces ? "Two namespaces, veth with MTU " + EmulatedLine.ETHERNET_MTU : "Loopback") + ", "
+                + part.setting + ". Only Venation encrypts and verifies";
+    }
+
+    @Override
+    public void close() {
+        line.close();
+        ProcessDirectory.deleteDead(Path.of("/dev/shm"));
+    }
+}
