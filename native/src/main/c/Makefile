@@ -25,6 +25,7 @@ FLAGS_r96_avx512 := -mprfchw
 FLAGS_r96_gfni_avx512 := -mgfni -mavx512vbmi -mavx512vpopcntdq -mprfchw
 # without -fno-tree-vectorize, gcc puts pairs of Keccak lanes into vectors, which is 10 % slower
 FLAGS_keccak_bmi := -mbmi -mbmi2 -fno-tree-vectorize
+FLAGS_blake3_avx2 := -mbmi -mbmi2 -fno-tree-slp-vectorize
 FLAGS_keccak_neon_sha3 := -march=armv8.2-a+sha3
 
 BASELINE_CPU_aarch64 := cortex-a57

@@ -251,3 +251,7 @@ static void hash_lanes(struct lanes *lanes, size_t lane_count, size_t block_coun
 }
 
 #include "blake3_tree.h"
+
+/* The kernel that computes the R96 digest between the steps of BLAKE3. */
+#include "keccak_planes.h"
+#include "identify_short.h"

@@ -11,7 +11,7 @@
  * Adds message words to row a: the first (0) or second (1) word of each column (half 0) or diagonal (half 1). The
  * diagonals start with the last one, because row b does not move.
  */
-static inline __m128i add_words(__m128i a, const uint8_t *m, const uint8_t *schedule, int half, int word)
+ALWAYS_INLINE __m128i add_words(__m128i a, const uint8_t *m, const uint8_t *schedule, int half, int word)
 {
     const uint8_t *s = schedule + 8 * half + word;
     a = _mm_add_epi32(a, half == 0 ? row_words(m, s[0], s[2], s[4], s[6]) : row_words(m, s[6], s[0], s[2], s[4]));
@@ -22,33 +22,32 @@ static inline __m128i add_words(__m128i a, const uint8_t *m, const uint8_t *sche
     return a;
 }
 
-/* Runs the seven rounds, without the final XOR of the state halves (feed-forward). */
-static inline void compress_rows(__m128i row[4], const uint8_t *block)
+/* Runs the columns (even half) or the diagonals of round half / 2. If is_zero is set, the block is not read. */
+ALWAYS_INLINE void row_half_round(__m128i row[4], const uint8_t *block, int is_zero, int half)
 {
+    const uint8_t *s = BLAKE3_SCHEDULE[half / 2];
     __m128i a = row[0], b = row[1], c = row[2], d = row[3];
-#pragma GCC unroll 7
-    for (int round = 0; round < 7; round++) {
-        const uint8_t *s = BLAKE3_SCHEDULE[round];
-#pragma GCC unroll 2
-        for (int half = 0; half < 2; half++) {
-            a = _mm_add_epi32(add_words(a, block, s, half, 0), b);
-            d = row_rotate16(_mm_xor_si128(d, a));
-            c = _mm_add_epi32(c, d);
-            b = row_rotate12(_mm_xor_si128(b, c));
-            a = _mm_add_epi32(add_words(a, block, s, half, 1), b);
-            d = row_rotate8(_mm_xor_si128(d, a));
-            c = _mm_add_epi32(c, d);
-            b = row_rotate7(_mm_xor_si128(b, c));
-            /* rotate the rows, so that the diagonals become columns, and back. The next step waits for b, so b stays */
-            a = half == 0 ? _mm_shuffle_epi32(a, 0x93) : _mm_shuffle_epi32(a, 0x39);
-            d = _mm_shuffle_epi32(d, 0x4E);
-            c = half == 0 ? _mm_shuffle_epi32(c, 0x39) : _mm_shuffle_epi32(c, 0x93);
-        }
+    a = _mm_add_epi32(is_zero ? a : add_words(a, block, s, half % 2, 0), b);
+    d = row_rotate16(_mm_xor_si128(d, a));
+    c = _mm_add_epi32(c, d);
+    b = row_rotate12(_mm_xor_si128(b, c));
+    a = _mm_add_epi32(is_zero ? a : add_words(a, block, s, half % 2, 1), b);
+    d = row_rotate8(_mm_xor_si128(d, a));
+    c = _mm_add_epi32(c, d);
+    /* rotate the rows, so that the diagonals become columns, and back. The next step waits for b, so b stays */
+    row[0] = half % 2 == 0 ? _mm_shuffle_epi32(a, 0x93) : _mm_shuffle_epi32(a, 0x39);
+    row[1] = row_rotate7(_mm_xor_si128(b, c));
+    row[2] = half % 2 == 0 ? _mm_shuffle_epi32(c, 0x39) : _mm_shuffle_epi32(c, 0x93);
+    row[3] = _mm_shuffle_epi32(d, 0x4E);
+}
+
+/* Runs the seven rounds, without the final XOR of the state halves (feed-forward). */
+ALWAYS_INLINE void compress_rows(__m128i row[4], const uint8_t *block)
+{
+#pragma GCC unroll 14
+    for (int half = 0; half < BLAKE3_HALF_ROUNDS; half++) {
+        row_half_round(row, block, 0, half);
     }
-    row[0] = a;
-    row[1] = b;
-    row[2] = c;
-    row[3] = d;
 }
 
 void ISA(blake3_compress)(const uint8_t *chaining_value, const uint8_t *block, uint32_t block_length, uint64_t counter,

@@ -4,7 +4,7 @@
 
 #include "kernels.h"
 
-enum { BLAKE3_LANES_MAX = 32 };
+enum { BLAKE3_LANES_MAX = 32, BLAKE3_HALF_ROUNDS = 14 };
 
 /* Arguments of one pass. Lane i hashes source[i] and writes its chaining value to value[i]. */
 struct lanes {

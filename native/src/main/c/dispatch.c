@@ -9,23 +9,26 @@
 #include <sys/auxv.h>
 #endif
 
-#define KERNELS_OF(isa, sha3, r96, r96_limit)                                                                          \
+#define KERNELS_OF(isa, sha3, r96, r96_limit, identify_short, identify_group)                                          \
     {                                                                                                                  \
         blake3_chunks_##isa, blake3_parents_##isa, blake3_compress_##isa, blake3_short_##isa, blake3_frames_##isa,     \
-            blake3_padded_##isa, sha3, r96, r96_limit, is_zero_##isa                                                   \
+            blake3_padded_##isa, sha3, r96, r96_limit, is_zero_##isa, identify_short, identify_group                   \
     }
+#define PORTABLE_WITH(sha3) KERNELS_OF(portable, sha3, r96_histograms_portable, 8192, NULL, NULL)
+#define AVX512_WITH(r96, limit) KERNELS_OF(avx512, sha3_messages_avx512, r96, limit, identify_short_avx512, NULL)
 
-static const struct kernels PORTABLE = KERNELS_OF(portable, sha3_messages_portable, r96_histograms_portable, 8192);
+static const struct kernels PORTABLE = PORTABLE_WITH(sha3_messages_portable);
 
 static const struct kernels *kernels_by_isa[ISA_COUNT];
 static _Atomic int selected;
 
 #if defined(__x86_64__)
 
-static const struct kernels PORTABLE_BMI = KERNELS_OF(portable, sha3_messages_bmi, r96_histograms_portable, 8192);
-static const struct kernels AVX2 = KERNELS_OF(avx2, sha3_messages_avx2, r96_histograms_avx2, 3072);
-static const struct kernels AVX512 = KERNELS_OF(avx512, sha3_messages_avx512, r96_histograms_avx512, 3072);
-static const struct kernels AVX512_GFNI = KERNELS_OF(avx512, sha3_messages_avx512, r96_histograms_avx512_gfni, 2048);
+static const struct kernels PORTABLE_BMI = PORTABLE_WITH(sha3_messages_bmi);
+static const struct kernels AVX2 =
+    KERNELS_OF(avx2, sha3_messages_avx2, r96_histograms_avx2, 3072, identify_short_avx2, identify_group_avx2);
+static const struct kernels AVX512 = AVX512_WITH(r96_histograms_avx512, 3072);
+static const struct kernels AVX512_GFNI = AVX512_WITH(r96_histograms_avx512_gfni, 2048);
 
 /* Bits of XCR0: the operating system saves the YMM or ZMM registers at a context switch. */
 enum { SAVES_YMM = 0x06, SAVES_ZMM = 0xE6 };
@@ -68,7 +71,7 @@ static void detect(void)
 #define NEON_WITH(sha3)                                                                                                \
     {                                                                                                                  \
         blake3_chunks_neon, blake3_parents_neon, blake3_compress_portable, blake3_short_neon, blake3_frames_neon,      \
-            blake3_padded_neon, sha3, r96_histograms_neon, 3072, is_zero_portable                                      \
+            blake3_padded_neon, sha3, r96_histograms_neon, 3072, is_zero_portable, NULL, NULL                          \
     }
 
 static const struct kernels NEON = NEON_WITH(sha3_messages_neon);

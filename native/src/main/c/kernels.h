@@ -14,6 +14,9 @@
 #error "the kernels are written for little-endian machines"
 #endif
 
+/* For functions whose constant arguments must remove branches and unroll loops. */
+#define ALWAYS_INLINE static inline __attribute__((always_inline))
+
 enum {
     DIGEST_LENGTH = 32,
     FRAME_LENGTH = 12288,
@@ -98,6 +101,14 @@ typedef void r96_histograms_kernel(int rule, const uint8_t *source, ptrdiff_t st
 /* Computes the R96 histogram of a frame that is zero after length bytes. All instruction sets share this function. */
 void r96_histogram_padded(int rule, const uint8_t *frame, size_t length, uint8_t *histogram);
 
+/* Computes the BLAKE3 digest and the R96 digest of a frame that is zero after length ≤ BLAKE3_CHUNK_LENGTH bytes. */
+typedef void identify_short_kernel(int rule, const uint8_t *frame, size_t length, uint8_t *digest, uint8_t *r96_digest);
+
+/* Computes both digests of up to GROUP_FRAMES frames. Frame i must be zero after lengths[i] bytes. */
+typedef void identify_group_kernel(int rule, const uint8_t *source, ptrdiff_t stride, size_t count,
+                                   const uint32_t *lengths, uint8_t *digests, ptrdiff_t digest_stride,
+                                   uint8_t *r96_digests, ptrdiff_t r96_digest_stride, ptrdiff_t ahead);
+
 /* Returns whether all bytes are zero. */
 typedef int is_zero_kernel(const uint8_t *bytes, size_t length);
 
@@ -112,6 +123,9 @@ struct kernels {
     r96_histograms_kernel *r96_histograms;
     size_t r96_padded_limit; /* up to this length, r96_histogram_padded() is faster than r96_histograms() */
     is_zero_kernel *is_zero;
+    /* These interleave the algorithms. If one is NULL, identify_padded() runs the kernels above one after the other */
+    identify_short_kernel *identify_short;
+    identify_group_kernel *identify_group;
 };
 
 blake3_chunks_kernel blake3_chunks_portable, blake3_chunks_avx2, blake3_chunks_avx512, blake3_chunks_neon;
@@ -125,6 +139,8 @@ sha3_messages_kernel sha3_messages_portable, sha3_messages_bmi, sha3_messages_av
 r96_histograms_kernel r96_histograms_portable, r96_histograms_avx2, r96_histograms_avx512,
     r96_histograms_avx512_gfni, r96_histograms_neon;
 is_zero_kernel is_zero_portable, is_zero_avx2, is_zero_avx512;
+identify_short_kernel identify_short_avx2, identify_short_avx512;
+identify_group_kernel identify_group_avx2;
 
 /* Maps each byte value to its class, for each rule. */
 extern const uint8_t R96_CLASS[R96_RULES][256];

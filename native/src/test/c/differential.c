@@ -498,6 +498,66 @@ static void check_each_length(void)
     }
 }
 
+/*
+ * Compares both digests of padded frames with the reference. The lengths lie around the limits of the kernels that
+ * interleave the algorithms, and the payloads have holes of zeroes, which those kernels skip.
+ */
+static void check_padded_group(size_t count)
+{
+    static const uint32_t LENGTHS[] = {0, 1, 64, 65, 100, 1023, 1024, 1025, 1536, 1537, 8192, 8193, 9216, FRAME_LENGTH};
+    enum { PAIR = 2 * DIGEST_LENGTH };
+    static uint8_t expected[COUNT_MAX * PAIR];
+    uint32_t lengths[COUNT_MAX];
+    const int rule = (int)random_below(R96_RULES);
+    uint8_t *source = random_source(FRAME_LENGTH * count);
+    for (size_t i = 0; i < count; i++) {
+        uint8_t *frame = source + FRAME_LENGTH * i;
+        uint32_t counts[R96_CLASSES];
+        lengths[i] = random_below(4) == 0 ? (uint32_t)random_below(FRAME_LENGTH)
+                                          : LENGTHS[random_below(sizeof LENGTHS / sizeof *LENGTHS)];
+        memset(frame + lengths[i], 0, FRAME_LENGTH - lengths[i]);
+        for (size_t holes = random_below(4); holes > 0; holes--) {
+            const size_t start = random_below(2) == 0 ? 0 : random_below(FRAME_LENGTH);
+            memset(frame + start, 0, random_below(FRAME_LENGTH - start + 1) >> random_below(4));
+        }
+        reference_blake3_frame(frame, BLAKE3_IV, 0, expected + PAIR * i);
+        reference_histogram(rule, frame, counts);
+        reference_sha3((const uint8_t *)counts, sizeof counts, expected + PAIR * i + DIGEST_LENGTH);
+    }
+    EACH_VARIANT {
+        uint8_t *start = output_start();
+        identify_padded(&variant->kernels, rule, ADDRESS_BLAKE3, source, FRAME_LENGTH, count, lengths, start, PAIR,
+                        start + DIGEST_LENGTH, PAIR, 0);
+        if (!outputs_are(start, PAIR, PAIR, count, expected)) {
+            fail(variant->name, "digests of padded frames", count, lengths[0]);
+        }
+    }
+}
+
+/* Checks a group in which one counter of pairs passes 65,535: two values take turns, vector by vector. */
+static void check_wrapping_counter(size_t vector_length)
+{
+    uint8_t *frame = mapped_end - FRAME_LENGTH, expected[DIGEST_LENGTH], digests[GROUP_FRAMES * DIGEST_LENGTH];
+    uint32_t counts[R96_CLASSES];
+    for (size_t i = 0; i < FRAME_LENGTH; i++) {
+        frame[i] = i / vector_length % 2 ? 95 : 7;
+    }
+    reference_histogram(R96_MOD96, frame, counts);
+    reference_sha3((const uint8_t *)counts, sizeof counts, expected);
+    EACH_VARIANT {
+        uint8_t histograms[GROUP_FRAMES][R96_HISTOGRAM_LENGTH];
+        variant->kernels.r96_histograms(R96_MOD96, frame, 0, GROUP_FRAMES, *histograms, 0);
+        identify(&variant->kernels, R96_MOD96, ADDRESS_BLAKE3, frame, 0, GROUP_FRAMES, outputs, DIGEST_LENGTH, digests,
+                 DIGEST_LENGTH, 0);
+        for (size_t i = 0; i < GROUP_FRAMES; i++) {
+            if (memcmp(histograms[i], counts, sizeof counts) != 0 ||
+                memcmp(digests + DIGEST_LENGTH * i, expected, DIGEST_LENGTH) != 0) {
+                fail(variant->name, "R96 after a counter has wrapped", i, vector_length);
+            }
+        }
+    }
+}
+
 /* Checks that a byte after the payload is hashed, and that it is rejected even if the digests cover it. */
 static void check_dirty_tails(void)
 {
@@ -562,6 +622,11 @@ static void check_all(void)
     check_r96_padded();
     check_is_zero();
     check_each_length();
+    for (size_t i = 0; i < 200; i++) {
+        check_padded_group(i % 4 == 0 ? 2 + random_below(17) : 1);
+    }
+    check_wrapping_counter(16);
+    check_wrapping_counter(32);
     check_dirty_tails();
 }
 

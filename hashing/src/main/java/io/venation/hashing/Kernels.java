@@ -203,7 +203,30 @@ public final class Kernels {
                     count,
                     digests.address(),
                     FrameKernels.DIGEST_LENGTH);
-            return isEvery(digests, r96) ? null : "wrong result of SHA3-256";
+            if (!isEvery(digests, r96)) {
+                return "wrong result of SHA3-256";
+            }
+            // some kernels interleave the algorithms here, and differently for a single frame
+            final int length = FrameKernels.DIGEST_LENGTH;
+            for (final int frameCount : new int[] {1, 2}) {
+                final MemorySegment both = digests.asSlice(0, 2L * frameCount * length).fill((byte) 0);
+                final long first = both.address();
+                final long half = both.byteSize() / 2;
+                kernels.identify(
+                        R96Rule.MOD96,
+                        DigestAlgorithm.BLAKE3,
+                        frame.address(),
+                        0,
+                        frameCount,
+                        first,
+                        length,
+                        first + half,
+                        length);
+                if (!isEvery(both.asSlice(0, half), blake3) || !isEvery(both.asSlice(half), r96)) {
+                    return "wrong result of BLAKE3 with R96";
+                }
+            }
+            return null;
         } finally {
             Reference.reachabilityFence(frame);
             Reference.reachabilityFence(histograms);

@@ -97,6 +97,7 @@ final class BrokenKernels implements FrameKernels {
             final long r96DigestStride) {
         scalar.identify(
                 rule, digestAlgorithm, source, stride, count, digests, digestStride, r96Digests, r96DigestStride);
+        flip("BLAKE3 with R96", r96Digests + (count - 1) * r96DigestStride);
     }
 
     @Override

@@ -98,7 +98,7 @@ final class KernelsTest {
 
     @Test
     void shouldRefuseKernelsWithAWrongAnswer() {
-        for (final String algorithm : List.of("BLAKE3", "SHA3-256", "R96")) {
+        for (final String algorithm : List.of("BLAKE3", "SHA3-256", "R96", "BLAKE3 with R96")) {
             assertEquals("wrong result of " + algorithm, Kernels.wrongAnswer(new BrokenKernels(algorithm)));
         }
         assertNotNull(Kernels.select());

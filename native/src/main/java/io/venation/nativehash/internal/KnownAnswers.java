@@ -9,7 +9,7 @@ import java.util.HexFormat;
  * Checks the selected kernels against known results, before anything uses them.
  *
  * <p>The input is the all-zero frame (lattice model, section 7). The check covers BLAKE3 of frames, nodes and short messages,
- * SHA3-256, the R96 digest, sealing and verification, the receipt id, and the chain head.
+ * SHA3-256, the R96 digest, sealing of a short and a full payload, verification, the receipt id, and the chain head.
  */
 final class KnownAnswers {
     private static final int FRAME_LENGTH = 12_288;
@@ -29,6 +29,7 @@ final class KnownAnswers {
     private static final int SEALED_LENGTH = 12_448;
     private static final int RECEIPT_OFFSET = 32;
     private static final int RECEIPT_LENGTH = 128;
+    private static final int R96_DIGEST_OFFSET = 64;
     private static final String RECEIPT_ID = "a1471134ca4d9b01530452c5f5e227ded59bd1ddc2db0d0380fe2ca92c74483a";
     private static final String CHAIN_HEAD = "e77c847e7c95be0ef6a3e1a8556c90f9976e4e2fe3e872bb9bd2b5614235acc1";
 
@@ -64,7 +65,13 @@ final class KnownAnswers {
             if (!hex(digest).equals(BLAKE3) || !hex(second).equals(R96)) {
                 return "R96 digest";
             }
-            final long sealed = arena.allocate(SEALED_LENGTH, 64).address();
+            final MemorySegment sealedFrame = arena.allocate(SEALED_LENGTH, 64);
+            final long sealed = sealedFrame.address();
+            final long shortLength = arena.allocateFrom(ValueLayout.JAVA_INT, 100).address();
+            NativeHash.sealFrames(0, false, sealed, SEALED_LENGTH, 1, 0, shortLength);
+            if (!hex(sealedFrame.asSlice(R96_DIGEST_OFFSET, 2 * DIGEST_LENGTH)).equals(R96 + BLAKE3)) {
+                return "short frame";
+            }
             final MemorySegment outcome = arena.allocate(NativeHash.OUTCOME_LENGTH, Long.BYTES);
             final long payloadLength = arena.allocateFrom(ValueLayout.JAVA_INT, new int[] {FRAME_LENGTH})
                     .address();
