@@ -27,6 +27,7 @@ import io.venation.seal.RejectReason;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
@@ -177,7 +178,18 @@ public final class LinkMessageReader implements AutoCloseable {
         return deliver(limit);
     }
 
-    /** Does the same as {@link #poll}, with a handler that can end the poll. */
+    /**
+     * Does the same as {@link #poll(MessageHandler, int)}. If there are no new messages, it sleeps until one arrives.
+     *
+     * @return as that method; 0 if the time is over, or another thread has closed this reader.
+     * @throws InterruptedException if the thread is interrupted.
+     */
+    public int poll(final MessageHandler handler, final int limit, final Duration timeout)
+            throws IOException, InterruptedException {
+        return frames.limit().poll(() -> poll(handler, limit), gate, timeout);
+    }
+
+    /** Does the same as {@link #poll(MessageHandler, int)}, with a handler that can end the poll. */
     public int controlledPoll(final ControlledMessageHandler handler, final int limit) throws IOException {
         requireIdle();
         this.handler = null;

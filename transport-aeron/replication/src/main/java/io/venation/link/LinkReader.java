@@ -14,6 +14,7 @@ import io.venation.seal.RejectReason;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -126,6 +127,16 @@ public final class LinkReader implements AutoCloseable {
         } finally {
             gate.leave();
         }
+    }
+
+    /**
+     * Does the same as {@link #poll(Handler)}. If there are no new frames, it sleeps until one arrives.
+     *
+     * @return as that method; 0 if the time is over, or another thread has closed this reader.
+     * @throws InterruptedException if the thread is interrupted.
+     */
+    public int poll(final Handler handler, final Duration timeout) throws IOException, InterruptedException {
+        return frames.limit().poll(() -> poll(handler), gate, timeout);
     }
 
     /** Keeps the memory of the frames, even if a handler or another thread closes the reader. */

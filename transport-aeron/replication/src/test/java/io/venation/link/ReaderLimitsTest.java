@@ -21,8 +21,10 @@ import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -78,6 +80,50 @@ final class ReaderLimitsTest {
                 assertEquals(numbers(2, 4), readUntil(0, reader));
             }
         }
+    }
+
+    @Test
+    void shouldSleepInAPollUntilAMessageIsAcknowledged() throws Exception {
+        final Duration hour = Duration.ofHours(1);
+        try (MessageJournal journal = new MessageJournal(directory, false);
+                JournalControl control = JournalControl.open(directory);
+                LinkMessageReader reader = LinkMessageReader.open(directory)) {
+            control.requireSites(1, false);
+            write(journal, 1);
+            assertEquals(0, reader.poll((_, _, _, _) -> {}, 9, Duration.ofMillis(1)));
+
+            final FutureTask<Integer> confirmed = startSleeping(() -> reader.poll((_, _, _, _) -> {}, 9, hour));
+            control.peer("b").durable(1, 1);
+            assertEquals(1, confirmed.get());
+
+            Thread.currentThread().interrupt();
+            assertThrows(InterruptedException.class, () -> reader.poll((_, _, _, _) -> {}, 9, hour));
+        }
+    }
+
+    @Test
+    void shouldEndTheSleepOfAPollAfterAClose() throws Exception {
+        try (LinkWriter writer =
+                LinkWriter.open(directory, Kernels.select(), new Acknowledgement.Durable(), Retention.ALL)) {
+            final LinkReader reader = new LinkReader(directory, 0, Kernels.select());
+            final Callable<Integer> poll = () -> reader.poll((_, _, _, _) -> {}, Duration.ofHours(1));
+            final FutureTask<Integer> written = startSleeping(poll);
+            assertEquals(0, writer.offer(MessageJournal.message(0, 5), 0, 5));
+            writer.commit().doWork();
+            assertEquals(1, written.get());
+
+            final FutureTask<Integer> closed = startSleeping(poll);
+            reader.close();
+            assertEquals(0, closed.get());
+        }
+    }
+
+    /** A thread that sleeps at a futex counts as running. */
+    private static FutureTask<Integer> startSleeping(final Callable<Integer> poll) throws Exception {
+        final FutureTask<Integer> task = new FutureTask<>(poll);
+        final Thread thread = Thread.ofPlatform().daemon().start(task);
+        Turns.until(() -> List.of(thread.getStackTrace()).toString().contains("ReadLimit.await"));
+        return task;
     }
 
     @Test

@@ -6,7 +6,12 @@ import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.link.internal.peer.OwnSite;
+import io.venation.internal.CallGate;
+import io.venation.internal.Timers;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.UUID;
 
 /**
@@ -16,6 +21,9 @@ import java.util.UUID;
  * <p>One thread. Allocates nothing.
  */
 public final class ReadLimit {
+    /** A futex knows neither of an interrupt nor of a close. */
+    private static final long LONGEST_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final JournalControl control;
     private final boolean hadId;
     private final UUID openedEpochId;
@@ -72,6 +80,38 @@ public final class ReadLimit {
 
     void requireDurable() {
         readsOnlyDurable = true;
+    }
+
+    /** Delivers data, and returns 0 if there is none. */
+    @FunctionalInterface
+    public interface Poll {
+        int run() throws IOException;
+    }
+
+    /**
+     * Repeats a poll until its result is not 0, and sleeps in between.
+     *
+     * @param gate of the reader, whose close ends the sleep with a result of 0.
+     */
+    public int poll(final Poll poll, final CallGate gate, final Duration timeout)
+            throws IOException, InterruptedException {
+        if (timeout.isNegative()) {
+            throw new IllegalArgumentException("timeout=" + timeout + ": must not be negative");
+        }
+        final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
+        final long startNs = System.nanoTime();
+        try (CallGate.Pass _ = gate.pass("the reader")) {
+            while (!Thread.interrupted()) {
+                final long end = end();
+                final int result = gate.isClosed() ? 0 : poll.run();
+                final long leftNs = timeoutNs - (System.nanoTime() - startNs);
+                if (result != 0 || leftNs <= 0 || gate.isClosed()) {
+                    return result;
+                }
+                await(end, Math.min(leftNs, Timers.ns(LONGEST_SLEEP_NS)));
+            }
+        }
+        throw new InterruptedException();
     }
 
     /** Sleeps until the end has passed a sequence. It can return early, but not because of an interrupt. */
