@@ -4,7 +4,6 @@ import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
 import io.venation.aeron.internal.encryption.ChannelKeys;
-import io.venation.aeron.internal.idle.LineLoad;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.aeron.internal.socket.LocalUsers;
 import io.venation.internal.codec.session.CloseEncoder;
@@ -132,10 +131,8 @@ public final class ClientSession extends Session {
     }
 
     private Subscription subscribe(final String channel, final int streamId) {
-        return own(LineLoad.ofSession(
-                context.aeron(),
-                ChannelKeys.addSubscription(
-                        context.aeron(), connection == null ? channel : ChannelKeys.receive(channel), streamId)));
+        return own(ChannelKeys.addSubscription(
+                        context.aeron(), connection == null ? channel : ChannelKeys.receive(channel), streamId));
     }
 
     /** Returns a stream id that differs between the clients of one driver, so that each reads only its own replies. */

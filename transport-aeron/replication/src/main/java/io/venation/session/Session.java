@@ -3,7 +3,6 @@ package io.venation.session;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.venation.aeron.internal.encryption.ChannelKeys;
-import io.venation.aeron.internal.idle.LineLoad;
 import io.venation.aeron.internal.path.NetworkPath;
 import io.venation.file.internal.RawPath;
 import io.venation.internal.codec.session.CloseDecoder;
@@ -495,12 +494,10 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     /** Opens a stream to the peer, which the caller owns. */
     final ExclusivePublication publish(final String channel, final int streamId) {
         final String routed = path == null ? channel : path.channel(channel);
-        return LineLoad.ofSession(
-                context.aeron(),
-                ChannelKeys.addPublication(
+        return ChannelKeys.addPublication(
                         context.aeron(),
                         connection == null ? routed : ChannelKeys.sendTo(routed, connection.peer()),
-                        streamId));
+                        streamId);
     }
 
     /** Returns an image if it comes from the peer, otherwise null. All trusted nodes can send to an encrypted socket. */

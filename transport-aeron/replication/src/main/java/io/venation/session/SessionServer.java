@@ -4,7 +4,6 @@ import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.BlockHandler;
 import io.venation.aeron.internal.encryption.ChannelKeys;
-import io.venation.aeron.internal.idle.LineLoad;
 import io.venation.internal.Closing;
 import io.venation.internal.codec.session.FailureCode;
 import io.venation.receipt.Suite;
@@ -110,10 +109,8 @@ public final class SessionServer implements AutoCloseable {
     }
 
     private Subscription subscribe(final String channel, final int streamId) {
-        return LineLoad.ofSession(
-                context.aeron(),
-                ChannelKeys.addSubscription(
-                        context.aeron(), listener == null ? channel : ChannelKeys.receive(channel), streamId));
+        return ChannelKeys.addSubscription(
+                        context.aeron(), listener == null ? channel : ChannelKeys.receive(channel), streamId);
     }
 
     /**

@@ -9,7 +9,7 @@ import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.FreePort;
 import io.venation.aeron.LatticePlane;
 import io.venation.aeron.LineOptions;
-import io.venation.aeron.internal.idle.LineLoad;
+import io.venation.aeron.internal.idle.DriverTurns;
 import io.venation.hashing.Kernels;
 import io.venation.internal.Timers;
 import io.venation.journal.Retention;
@@ -68,7 +68,7 @@ final class CommitSignalsTest {
     }
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
-    private final List<LineLoad> loads = new ArrayList<>();
+    private final List<DriverTurns> drivers = new ArrayList<>();
     private final int port = FreePort.find();
 
     @TempDir
@@ -101,13 +101,13 @@ final class CommitSignalsTest {
         System.clearProperty(LineOptions.LOOPBACK_PROPERTY);
         System.clearProperty(TcpFallback.PROPERTY);
         Timers.prolong(0);
-        loads.forEach(load -> load.onChange(System.nanoTime())); // ends all sleeps
+        drivers.forEach(DriverTurns::onChange); // ends all sleeps
         CloseHelper.closeAll(resources);
     }
 
     private EmbeddedDriver launch() throws IOException {
         final EmbeddedDriver driver = own(EmbeddedDriver.launch());
-        loads.add(LineLoad.of(driver.aeron()));
+        drivers.add(DriverTurns.of(driver.aeron()));
         return driver;
     }
 
@@ -164,7 +164,7 @@ final class CommitSignalsTest {
     private void startEmbeddedSites() throws IOException {
         final LatticePlane a = own(LatticePlane.launch());
         final LatticePlane b = own(LatticePlane.launch());
-        loads.addAll(List.of(LineLoad.of(a.aeron()), LineLoad.of(b.aeron())));
+        drivers.addAll(List.of(DriverTurns.of(a.driver().aeron()), DriverTurns.of(b.driver().aeron())));
         own(Site.builder(folder.resolve("home-a")).plane(a).keys(keysA).listen("127.0.0.1:" + port).stream(original)
                 .create(true)
                 .start());
@@ -179,7 +179,10 @@ final class CommitSignalsTest {
         prepare(Route.UDP_WITH_KEYS);
         startEmbeddedSites();
         final LinkMessageWriter writer = openWithoutTimers(original);
-        commit(writer, 5_000);
+        for (int i = 0; i < 50; i++) {
+            commit(writer, 100);
+            drivers.forEach(DriverTurns::wake); // only the driver's own thread tells its clients that it is alive
+        }
         assertEquals(5_001, writer.acknowledgedCount());
     }
 
@@ -197,7 +200,7 @@ final class CommitSignalsTest {
         final LinkMessageWriter writer =
                 own(LinkMessageWriter.open(directory, new Acknowledgement.Replicated(1), Retention.ALL));
         commit(writer, 1);
-        Turns.until(() -> loads.stream().allMatch(LineLoad::isSignalled));
+        Turns.until(() -> drivers.stream().allMatch(DriverTurns::isSignalled));
         Timers.prolong(TimeUnit.HOURS.toNanos(1));
         return writer;
     }

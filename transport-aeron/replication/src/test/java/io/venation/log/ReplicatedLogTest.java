@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.FreePort;
 import io.venation.aeron.LatticePlane;
-import io.venation.aeron.internal.idle.LineLoad;
+import io.venation.aeron.internal.idle.DriverTurns;
 import io.venation.internal.Timers;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
@@ -369,7 +369,7 @@ final class ReplicatedLogTest extends Sites {
             assertEquals(List.of("second"), take(cursor, 1));
         }
         Turns.until(() ->
-                planes.stream().allMatch(plane -> LineLoad.of(plane.aeron()).isSignalled()));
+                planes.stream().allMatch(plane -> DriverTurns.of(plane.driver().aeron()).isSignalled()));
         Timers.prolong(TimeUnit.HOURS.toNanos(1));
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (long i = 2; i <= 100; i++) {
@@ -384,7 +384,7 @@ final class ReplicatedLogTest extends Sites {
             }
         } finally {
             Timers.prolong(0);
-            planes.forEach(plane -> LineLoad.of(plane.aeron()).onChange(System.nanoTime())); // ends all sleeps
+            planes.forEach(plane -> DriverTurns.of(plane.driver().aeron()).onChange()); // ends all sleeps
         }
     }
 }

@@ -14,8 +14,6 @@ import io.venation.aeron.internal.driver.DriverSettings;
 import io.venation.aeron.internal.driver.RunningDriver;
 import io.venation.aeron.internal.encryption.ChannelNodes;
 import io.venation.aeron.internal.encryption.StreamGates;
-import io.venation.aeron.internal.idle.DriverIdleStrategy;
-import io.venation.aeron.internal.idle.WorkSignal;
 import io.venation.aeron.internal.path.LineStatus;
 import io.venation.frame.internal.JvmFlags;
 import io.venation.internal.CallGate;
@@ -50,19 +48,13 @@ public final class EmbeddedDriver implements AutoCloseable {
     public static final long LINE_SILENCE_NS = TimeUnit.SECONDS.toNanos(60);
 
     private final RunningDriver driver;
-    private final WorkSignal signal = new WorkSignal(WorkSignal.LONGEST_SLEEP_MS);
 
     /** A plane stays inside until it is released. */
     final CallGate gate;
 
     private EmbeddedDriver(final DriverSettings settings) throws IOException {
-        try {
-            driver = new RunningDriver(settings, signal.newDriverStrategy());
-        } catch (final IOException | RuntimeException | Error e) {
-            signal.close();
-            throw e;
-        }
-        gate = ClientGates.open(driver.aeron, () -> CloseHelper.quietCloseAll(driver, signal));
+        driver = new RunningDriver(settings);
+        gate = ClientGates.open(driver.aeron, () -> CloseHelper.quietClose(driver));
     }
 
     /**
@@ -179,17 +171,15 @@ public final class EmbeddedDriver implements AutoCloseable {
 
     /**
      * Creates an idle strategy for the agents of sessions. It never spins, because the driver and other agents need the processor
-     * time. It sleeps for 0.2 to 8 ms. Under a light load, it runs the driver after work, and a datagram ends its sleep.
+     * time. It runs the driver after work, and sleeps until a datagram arrives, for at most 8 ms.
      *
      * @return a strategy for any number of threads.
      */
     public IdleStrategy newIdleStrategy() {
-        return driver.load.newAgentStrategy(DriverIdleStrategy.LINE_SLEEP_NS);
-    }
-
-    /** Returns the signal that wakes the driver of a node, and all threads that use its idle strategy. */
-    public WorkSignal signal() {
-        return signal;
+        if (driver.settings.plane() == null) {
+            driver.turns.hasStrangers(false);
+        }
+        return driver.turns.newAgentStrategy();
     }
 
     /**

@@ -54,7 +54,7 @@ public final class EncryptedReceiver implements AutoCloseable {
         channel = ChannelKeys.receive(address.channel());
         sessions = new InboundSessions(
                 plane.client,
-                NetworkPaths.of(plane.aeron()),
+                NetworkPaths.of(plane.driver().aeron()),
                 plane.driver().gates(),
                 keys,
                 LatticePlane.threadErrors(plane.context()));
@@ -181,7 +181,7 @@ public final class EncryptedReceiver implements AutoCloseable {
             final long deadlineNs = System.nanoTime() + FAREWELL_NS;
             while (connections.values().stream().anyMatch(connection -> !connection.isLost)
                     && System.nanoTime() - deadlineNs < 0) {
-                AeronClients.await(plane.aeron(), TimeUnit.MILLISECONDS.toNanos(1));
+                AeronClients.await(plane.driver().aeron(), TimeUnit.MILLISECONDS.toNanos(1));
             }
             listener.close();
         });

@@ -202,8 +202,8 @@ public final class EncryptedSender implements AutoCloseable {
             final String replies =
                     ChannelKeys.receive("aeron:udp?endpoint=" + HostAddresses.anyPort(server.getAddress()));
             plane.driver().gates().confine(connection.peer());
-            socket = plane.client.call(() -> ChannelKeys.addSubscription(plane.aeron(), replies, random.nextInt()));
-            NetworkPaths.of(plane.aeron()).attach(connection.path(), socket);
+            socket = plane.client.call(() -> ChannelKeys.addSubscription(plane.driver().aeron(), replies, random.nextInt()));
+            NetworkPaths.of(plane.driver().aeron()).attach(connection.path(), socket);
             if (connection.path().isClosed()) {
                 closeSocket();
             }
@@ -228,7 +228,7 @@ public final class EncryptedSender implements AutoCloseable {
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("interrupted while waiting for " + address);
         }
-        AeronClients.await(plane.aeron(), PAUSE_NS);
+        AeronClients.await(plane.driver().aeron(), PAUSE_NS);
     }
 
     /**

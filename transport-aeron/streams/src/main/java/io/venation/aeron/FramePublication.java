@@ -5,6 +5,7 @@ import io.aeron.Publication;
 import io.venation.aeron.internal.stream.ChannelPolicy;
 import io.venation.aeron.internal.stream.PlaneClient;
 import io.venation.aeron.internal.stream.StreamCalls;
+import io.venation.aeron.internal.stream.StreamTurns;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.internal.OwnerThread;
 import io.venation.frame.internal.SealedFrameLayout;
@@ -59,6 +60,7 @@ public final class FramePublication implements AutoCloseable {
     private long nextSequence;
     private final ChannelPolicy policy;
     private final PlaneClient client;
+    private final StreamTurns turns;
     private final BooleanSupplier isConnected;
     final StreamCalls calls;
 
@@ -105,6 +107,7 @@ public final class FramePublication implements AutoCloseable {
             final ChannelPolicy policy,
             final PlaneClient client) {
         this.client = client;
+        turns = client.turnsOf(publication.channel(), publication.streamId());
         isConnected = () -> publication.isConnected() && publication.positionLimit() > 0;
         this.policy = policy;
         this.publication = publication;
@@ -184,6 +187,7 @@ public final class FramePublication implements AutoCloseable {
             openedNs = claimDeadlineNs > 0 ? clock.nanoTime() : 0;
         } else if (result == Publication.BACK_PRESSURED) {
             counters.backPressure();
+            turns.onBackPressure();
         }
         return result;
     }
@@ -322,6 +326,7 @@ public final class FramePublication implements AutoCloseable {
 
     private void publish(final FrameBatch batch) {
         batch.publish(true);
+        turns.onOffer();
         counters.aborted(batch.abortedCount());
     }
 
@@ -398,11 +403,13 @@ public final class FramePublication implements AutoCloseable {
             }
             sentCount++;
         }
+        turns.onOffer();
         end(batch);
         return publication.position();
     }
 
     private void onUnsent(final FrameBatch batch, final long result) {
+        turns.onOffer(); // the earlier frames of the batch; the driver also moves the window
         if (result == Publication.BACK_PRESSURED) {
             counters.backPressure();
         } else if (result == Publication.CLOSED || result == Publication.MAX_POSITION_EXCEEDED) {

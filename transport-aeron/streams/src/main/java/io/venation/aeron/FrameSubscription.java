@@ -6,14 +6,18 @@ import io.venation.aeron.internal.stream.ChannelPolicy;
 import io.venation.aeron.internal.stream.FrameImage;
 import io.venation.aeron.internal.stream.PlaneClient;
 import io.venation.aeron.internal.stream.StreamCalls;
+import io.venation.aeron.internal.stream.StreamTurns;
 import io.venation.frame.internal.OwnerThread;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
@@ -33,6 +37,7 @@ public final class FrameSubscription implements AutoCloseable {
     private final SubscriptionCounters counters;
     private final ChannelPolicy policy;
     private final PlaneClient client;
+    private final StreamTurns turns;
     final StreamCalls calls;
 
     /** Frees the memory of the messages above this stream. */
@@ -46,6 +51,8 @@ public final class FrameSubscription implements AutoCloseable {
     private final List<FrameImage> leaving = new CopyOnWriteArrayList<>();
 
     private FrameHandler handler;
+    private int limit;
+    private final IntSupplier pollOnce = () -> poll(this.handler, this.limit);
     private ControlledFrameHandler controlledHandler;
     private FrameBlockHandler blockHandler;
     private final Poller one = (image, limit) -> image.poll(this.handler, limit);
@@ -58,6 +65,9 @@ public final class FrameSubscription implements AutoCloseable {
     private int seenCount;
     private boolean isChanged;
     private int roundRobinIndex;
+    /** Whether the last poll has passed a frame or the padding of a term, even if it has delivered nothing. */
+    private boolean hasAdvanced;
+
     private final OwnerThread owner = new OwnerThread();
 
     interface Poller {
@@ -75,8 +85,10 @@ public final class FrameSubscription implements AutoCloseable {
             final VerifyPool pool,
             final SubscriptionCounters counters,
             final ChannelPolicy policy,
-            final PlaneClient client) {
+            final PlaneClient client,
+            final StreamTurns turns) {
         this.client = client;
+        this.turns = turns;
         calls = new StreamCalls(client, this::release);
         this.policy = policy;
         this.pool = pool;
@@ -96,6 +108,46 @@ public final class FrameSubscription implements AutoCloseable {
     public int poll(final FrameHandler handler, final int limit) {
         this.handler = handler;
         return pollImages(one, handler, limit);
+    }
+
+    /**
+     * Delivers frames one by one. If there are none, it sleeps until one arrives.
+     *
+     * @param handler as in {@link #poll(FrameHandler, int)}.
+     * @param limit   messages, ≥ 1.
+     * @param timeout of the sleep.
+     * @return the number of messages delivered or rejected; 0 if the time is over, or the subscription {@linkplain #isClosed() is closed}.
+     * @throws InterruptedException if the thread is interrupted.
+     */
+    public int poll(final FrameHandler handler, final int limit, final Duration timeout) throws InterruptedException {
+        this.handler = handler;
+        this.limit = limit;
+        return await(pollOnce, timeout);
+    }
+
+    /** Repeats a poll until it delivers something, and sleeps in between. */
+    int await(final IntSupplier poll, final Duration timeout) throws InterruptedException {
+        if (timeout.isNegative()) {
+            throw new IllegalArgumentException("timeout=" + timeout + ": must not be negative");
+        }
+        final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
+        final long startNs = System.nanoTime();
+        turns.beginWait();
+        try {
+            while (!Thread.interrupted()) {
+                final int count = poll.getAsInt();
+                final long waitedNs = count > 0 ? 0 : System.nanoTime() - startNs;
+                if (count > 0 || waitedNs >= timeoutNs || isClosed()) {
+                    return count;
+                }
+                if (!hasAdvanced) {
+                    turns.sleep(waitedNs, timeoutNs - waitedNs, pool == null);
+                }
+            }
+            throw new InterruptedException();
+        } finally {
+            turns.endWait();
+        }
     }
 
     /**
@@ -136,7 +188,16 @@ public final class FrameSubscription implements AutoCloseable {
             if (!Thread.currentThread().equals(reader)) {
                 reader = Thread.currentThread();
             }
-            return pollAll(poller, rejects, limit);
+            hasAdvanced = false;
+            final boolean receivesFirst = poller.equals(controlledOne); // a second attempt would repeat an aborted frame
+            if (receivesFirst) {
+                turns.receive();
+            }
+            int count = pollAll(poller, rejects, limit);
+            if (count == 0 && !receivesFirst && turns.receive()) {
+                count = pollAll(poller, rejects, limit);
+            }
+            return count;
         } finally {
             calls.leave();
         }
@@ -155,13 +216,15 @@ public final class FrameSubscription implements AutoCloseable {
         return count;
     }
 
-    private static int pollImage(final Poller poller, final FrameImage image, final int limit) {
+    private int pollImage(final Poller poller, final FrameImage image, final int limit) {
+        final long before = image.deliveredPosition();
         int count = 0;
         try {
             count = poller.poll(image, limit);
             return count;
         } finally {
             image.onDelivered(count);
+            hasAdvanced |= image.deliveredPosition() != before;
         }
     }
 
@@ -347,6 +410,7 @@ public final class FrameSubscription implements AutoCloseable {
         }
         leaving.forEach(FrameImage::stop);
         calls.close();
+        turns.close();
     }
 
     private void release() {

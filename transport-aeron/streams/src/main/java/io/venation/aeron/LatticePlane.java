@@ -13,11 +13,14 @@ import io.venation.aeron.internal.ClientGates;
 import io.venation.aeron.internal.CounterMetrics;
 import io.venation.aeron.internal.driver.DriverSettings;
 import io.venation.aeron.internal.encryption.ChannelKeys;
+import io.venation.aeron.internal.idle.DriverTurns;
+import io.venation.aeron.internal.idle.Waiter;
 import io.venation.aeron.internal.stream.ChannelPolicy;
 import io.venation.aeron.internal.stream.FrameImage;
 import io.venation.aeron.internal.stream.MessageTotals;
 import io.venation.aeron.internal.stream.PlaneClient;
 import io.venation.aeron.internal.stream.SharedEndpoints;
+import io.venation.aeron.internal.stream.StreamTurns;
 import io.venation.frame.internal.JvmFlags;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.Kernels;
@@ -80,7 +83,10 @@ public final class LatticePlane implements AutoCloseable {
             driver.gate.enter();
         }
         client = new PlaneClient(
-                aeron, ownsClient() ? ClientGates.open(aeron, this::release) : new CallGate(this::release));
+                aeron,
+                ownsClient() ? ClientGates.open(aeron, this::release) : new CallGate(this::release),
+                driver == null || context.usesInvoker() ? null : DriverTurns.of(aeron),
+                context.usesInvoker() ? this::doWork : () -> 0);
     }
 
     /**
@@ -355,16 +361,20 @@ public final class LatticePlane implements AutoCloseable {
     private FrameSubscription openSubscription(final String channel, final int streamId, final boolean hasMessages) {
         final String complete = SharedEndpoints.join(channel, aeron.countersReader())
                 .orElseGet(() -> ChannelProfile.subscriptionChannel(channel, context));
+        final StreamTurns turns = client.turnsOf(complete, streamId);
         // without the client's default handlers, which expect the images of the application
-        final Subscription subscription =
-                ChannelKeys.subscribe(aeron, complete, () -> aeron.addSubscription(complete, streamId, null, null));
+        final Subscription subscription = ChannelKeys.subscribe(
+                aeron,
+                complete,
+                () -> aeron.addSubscription(
+                        complete, streamId, _ -> turns.wake(Waiter.ALL), _ -> turns.wake(Waiter.ALL)));
         try {
             final SubscriptionCounters counters =
                     new SubscriptionCounters(aeron, "stream " + streamId + " " + subscription.channel());
             final VerifyPool pool =
                     hasMessages || context.verifyWorkers() == 0 ? null : new VerifyPool(context.verifyWorkers());
             final FrameSubscription frames = new FrameSubscription(
-                    subscription, image -> open(image, hasMessages, pool, counters), pool, counters, policy, client);
+                    subscription, image -> open(image, hasMessages, pool, counters), pool, counters, policy, client, turns);
             subscriptions.removeIf(FrameSubscription::isClosed);
             subscriptions.add(frames);
             return frames;
@@ -409,11 +419,13 @@ public final class LatticePlane implements AutoCloseable {
     }
 
     /**
-     * Returns the Aeron client of this plane.
+     * Returns the Aeron client of this plane. Its own publications and subscriptions cannot wake the plane's driver. So from this call on,
+     * the driver's thread looks for their work at least every 0.2 ms.
      *
      * @return the application's client, or one that is connected until {@link #close()}.
      */
     public Aeron aeron() {
+        client.onStranger();
         return aeron;
     }
 

@@ -7,6 +7,7 @@ import io.venation.aeron.internal.AeronClients;
 import io.venation.aeron.internal.stream.MessageTotals;
 import io.venation.aeron.internal.stream.PlaneClient;
 import io.venation.aeron.internal.stream.StreamCounters;
+import io.venation.aeron.internal.stream.StreamTurns;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.message.internal.FrameOutlet;
 import io.venation.message.internal.MessageEncoder;
@@ -28,6 +29,7 @@ final class MessageOutlet implements FrameOutlet {
     volatile AutoCloseable owner;
 
     private final StreamCounters totals;
+    private final StreamTurns turns;
     private final Aeron aeron;
     private final ClosedStreams closedStreams;
     private final BooleanSupplier isConnected;
@@ -52,6 +54,7 @@ final class MessageOutlet implements FrameOutlet {
         this.context = context;
         this.aeron = aeron;
         this.client = client;
+        turns = client.turnsOf(publication.channel(), publication.streamId());
         isConnected = publication::isConnected;
     }
 
@@ -72,6 +75,7 @@ final class MessageOutlet implements FrameOutlet {
             messageCount += MessageLayout.count(frame.addressOffset() + SealedFrameLayout.FRAME_OFFSET);
         }
         if (sent > 0) {
+            turns.onOffer();
             counters.sealed(sent, payloadLengths);
             totals.add(MessageTotals.MESSAGES, messageCount);
         }
@@ -88,6 +92,7 @@ final class MessageOutlet implements FrameOutlet {
             endPosition = result;
         } else if (result == Publication.BACK_PRESSURED) {
             counters.backPressure();
+            turns.onBackPressure();
         } else if (result == Publication.MAX_POSITION_EXCEEDED) {
             isAtEnd = true;
         }

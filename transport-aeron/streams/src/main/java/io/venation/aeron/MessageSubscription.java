@@ -15,12 +15,14 @@ import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.ReassemblyPool;
 import io.venation.receipt.ReceiptFlyweight;
 import io.venation.seal.RejectReason;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -49,6 +51,11 @@ public final class MessageSubscription implements AutoCloseable {
 
     private boolean lacksMemory;
 
+    // of a poll that can sleep
+    private MessageHandler handler;
+    private int limit;
+    private final IntSupplier pollOnce = () -> poll(this.handler, this.limit);
+
     MessageSubscription(
             final FrameSubscription frames,
             final PlaneContext context,
@@ -75,6 +82,21 @@ public final class MessageSubscription implements AutoCloseable {
     public int poll(final MessageHandler handler, final int limit) {
         delivery.begin(handler, limit);
         return deliver();
+    }
+
+    /**
+     * Delivers messages. If there are none, it sleeps until one arrives.
+     *
+     * @param handler receives the messages.
+     * @param limit   messages, ≥ 1.
+     * @param timeout of the sleep.
+     * @return the number of messages delivered; 0 if the time is over, or the subscription {@linkplain #isClosed() is closed}.
+     * @throws InterruptedException if the thread is interrupted.
+     */
+    public int poll(final MessageHandler handler, final int limit, final Duration timeout) throws InterruptedException {
+        this.handler = handler;
+        this.limit = limit;
+        return frames.await(pollOnce, timeout);
     }
 
     /**

@@ -1,20 +1,33 @@
 package io.venation.aeron.internal;
 
 import io.aeron.driver.Configuration;
+import io.aeron.driver.DriverConductor;
 import io.aeron.driver.DriverConductorProxy;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
+import io.aeron.driver.Receiver;
+import io.aeron.driver.Sender;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.function.IntSupplier;
 import org.agrona.UnsafeApi;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.CompositeAgent;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reaches the fields of Aeron's driver that have no accessor. Only {@link #conductor} is essential. The others save time. */
+/** Reaches the fields of Aeron's driver that have no accessor. {@link #conductor} and {@link #dataTurn} are essential. The others save time. */
 public final class DriverInternals {
     private static final Logger LOGGER = LoggerFactory.getLogger(DriverInternals.class);
+    private static final String UNSUPPORTED = "this version of aeron-driver is not supported. Use 1.51.0";
     private static final long MTU_OFFSET = offset(NetworkPublication.class, "mtuLength", int.class);
     private static final long HEARTBEAT_OFFSET =
             offset(NetworkPublication.class, "timeOfLastDataOrHeartbeatNs", long.class);
+
+    private static final MethodHandle TRACK_POSITIONS = trackPositions();
 
     private DriverInternals() {}
 
@@ -50,9 +63,48 @@ public final class DriverInternals {
     public static DriverConductorProxy conductor(final MediaDriver.Context context) {
         final long offset = offset(MediaDriver.Context.class, "driverConductorProxy", DriverConductorProxy.class);
         if (offset < 0) {
-            throw new IllegalStateException("this version of aeron-driver is not supported. Use 1.51.0");
+            throw new IllegalStateException(UNSUPPORTED);
         }
         return (DriverConductorProxy) UnsafeApi.getReference(context, offset);
+    }
+
+    /**
+     * Returns the part of a turn that moves data: it sends, receives, and moves the windows. It processes no commands and no timers.
+     *
+     * @param shared the agent of a driver with one thread.
+     */
+    public static IntSupplier dataTurn(final Agent shared, final NanoClock clock) {
+        final long offset = offset(CompositeAgent.class, "agents", Agent[].class);
+        if (offset < 0) {
+            throw new IllegalStateException(UNSUPPORTED);
+        }
+        final Agent[] agents = (Agent[]) UnsafeApi.getReference(shared, offset);
+        final Sender sender = (Sender) agents[0];
+        final Receiver receiver = (Receiver) agents[1];
+        final DriverConductor conductor = (DriverConductor) agents[2];
+        return () -> sender.doWork() + receiver.doWork() + trackPositions(conductor, clock.nanoTime());
+    }
+
+    private static int trackPositions(final DriverConductor conductor, final long nowNs) {
+        try {
+            return (int) TRACK_POSITIONS.invokeExact(conductor, 0, nowNs);
+        } catch (final RuntimeException | Error e) {
+            throw e;
+        } catch (final Throwable e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static MethodHandle trackPositions() {
+        try {
+            return MethodHandles.privateLookupIn(DriverConductor.class, MethodHandles.lookup())
+                    .findVirtual(
+                            DriverConductor.class,
+                            "trackStreamPositions",
+                            MethodType.methodType(int.class, int.class, long.class));
+        } catch (final ReflectiveOperationException e) {
+            throw new IllegalStateException(UNSUPPORTED, e);
+        }
     }
 
     private static long offset(final Class<?> owner, final String name, final Class<?> type) {

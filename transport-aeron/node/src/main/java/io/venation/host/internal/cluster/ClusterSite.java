@@ -11,7 +11,7 @@ import io.aeron.cluster.service.ClusterTerminationException;
 import io.aeron.exceptions.AeronException;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.internal.encryption.ChannelNodes;
-import io.venation.aeron.internal.idle.WorkSignal;
+import io.venation.aeron.internal.idle.DriverTurns;
 import io.venation.frame.internal.OffHeap;
 import java.io.File;
 import java.io.IOException;
@@ -192,12 +192,12 @@ public final class ClusterSite implements AutoCloseable {
 
     /** Creates the idle strategy of a thread that uses the driver. */
     IdleStrategy newIdleStrategy() {
-        return driver.signal().newIdleStrategy();
+        return driver.newIdleStrategy();
     }
 
     /** Returns what wakes the threads of this site. */
-    public WorkSignal signal() {
-        return driver.signal();
+    public DriverTurns turns() {
+        return DriverTurns.of(driver.aeron());
     }
 
     /** Connects a client for a part of a cluster, which drives it on its own thread and closes it. */

@@ -527,7 +527,7 @@ public final class EpochClusters implements Clusters {
         final ClusterClient client = client(epoch);
         final boolean isSent = client != null && client.offer(entry, length);
         if (isSent) {
-            site.signal().raise();
+            site.turns().onWork(null);
         }
         return isSent;
     }

@@ -154,7 +154,7 @@ public final class HostedLedger implements Ledger, AutoCloseable {
         messages = new LedgerMessages(thread, frames, plan, udp, byzantine.consensus(), replica::node);
 
         progress = new LedgerProgress(clock);
-        loop = new LedgerLoop(replica, clusters, byzantine.consensus(), site.signal(), progress, shared);
+        loop = new LedgerLoop(replica, clusters, byzantine.consensus(), site.turns(), progress, shared);
         final Dropouts dropouts = new Dropouts(self, directory.ledger(), clusters::describe, shared.warnings());
         reports = new MemberReports(self, clusters, plan, dropouts, progress, output);
         members = new LedgerMembers(replica, clusters, plan, self, shared.usesStore() && isMain());
@@ -264,7 +264,6 @@ public final class HostedLedger implements Ledger, AutoCloseable {
         }
         consensus.onStart(votes);
         replica.node().onStart(state);
-        loop.listen();
         keep();
         loop.turn();
         return true;

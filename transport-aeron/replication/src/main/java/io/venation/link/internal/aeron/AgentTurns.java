@@ -3,7 +3,7 @@ package io.venation.link.internal.aeron;
 import io.aeron.Aeron;
 import io.venation.aeron.internal.AgentGate;
 import io.venation.aeron.internal.ClientGates;
-import io.venation.aeron.internal.idle.LineLoad;
+import io.venation.aeron.internal.idle.DriverTurns;
 import io.venation.aeron.internal.idle.Sleeper;
 import io.venation.internal.CallGate;
 import io.venation.link.internal.Turns;
@@ -16,7 +16,7 @@ public final class AgentTurns implements Turns {
     private final Aeron aeron;
     private final CallGate client;
     /** Null if the driver runs in another process. */
-    private final LineLoad load;
+    private final DriverTurns driver;
     /** Is held until {@link #open}, and again from the close on. */
     private final AtomicBoolean isTaken = new AtomicBoolean(true);
 
@@ -29,7 +29,7 @@ public final class AgentTurns implements Turns {
     public AgentTurns(final Aeron aeron) {
         this.aeron = aeron;
         client = ClientGates.of(aeron);
-        load = LineLoad.of(aeron);
+        driver = DriverTurns.of(aeron);
     }
 
     /** Admits turns and steps. The release runs after {@link #close}, as soon as none of them does. */
@@ -93,8 +93,8 @@ public final class AgentTurns implements Turns {
         } finally {
             isTaken.set(false);
         }
-        if (load != null) {
-            load.onWork(1, agent);
+        if (driver != null) {
+            driver.onWork(agent);
         }
         return isDone;
     }

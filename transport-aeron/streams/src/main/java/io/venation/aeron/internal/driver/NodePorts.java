@@ -2,7 +2,6 @@ package io.venation.aeron.internal.driver;
 
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.media.WildcardPortManager;
-import io.venation.aeron.internal.idle.NodeSleep;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,19 +12,16 @@ import java.net.InetSocketAddress;
  */
 final class NodePorts extends WildcardPortManager {
     private final InetAddress source;
-    private final NodeSleep sleep;
 
     /**
      * Creates a manager for the sender or the receiver of the driver.
      *
      * @param isSender whether the sender opens the ports.
      * @param source   of all datagrams.
-     * @param sleep   watches the sockets.
      */
-    NodePorts(final boolean isSender, final InetAddress source, final NodeSleep sleep) {
+    NodePorts(final boolean isSender, final InetAddress source) {
         super(EMPTY_PORT_RANGE, isSender);
         this.source = source;
-        this.sleep = sleep;
     }
 
     @Override
@@ -36,12 +32,5 @@ final class NodePorts extends WildcardPortManager {
         return any.isAnyLocalAddress() && any.getClass() == source.getClass() // both IPv4, or both IPv6
                 ? new InetSocketAddress(source, address.getPort())
                 : address;
-    }
-
-    /** The driver has closed the socket, and can open another one with this port at once. */
-    @Override
-    public void freeManagedPort(final InetSocketAddress bindAddress) {
-        super.freeManagedPort(bindAddress);
-        sleep.releaseClosed();
     }
 }

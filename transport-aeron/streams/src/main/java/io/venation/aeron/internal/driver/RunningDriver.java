@@ -5,7 +5,6 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.FlowControlSupplier;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.StorageSpaceException;
 import io.venation.aeron.internal.AeronClients;
 import io.venation.aeron.internal.AeronThreads;
@@ -14,8 +13,6 @@ import io.venation.aeron.internal.TermMemory;
 import io.venation.aeron.internal.encryption.ChannelNodes;
 import io.venation.aeron.internal.idle.DriverIdleStrategy;
 import io.venation.aeron.internal.idle.DriverTurns;
-import io.venation.aeron.internal.idle.LineLoad;
-import io.venation.aeron.internal.idle.NodeSleep;
 import io.venation.aeron.internal.idle.SocketWait;
 import io.venation.aeron.internal.idle.WorkingIdleStrategy;
 import io.venation.aeron.internal.path.NetworkPaths;
@@ -34,9 +31,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.SystemUtil;
-import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.EpochClock;
@@ -61,13 +58,12 @@ public final class RunningDriver implements AutoCloseable {
     public final Aeron aeron;
     public final SendPacing pacing;
     public final ReceiveGuard guard;
-    public final LineLoad load;
+    public final DriverTurns turns;
 
     /** In the order of closing. */
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
 
     private final AeronThreads threads;
-    private final NodeSleep nodeSleep;
     private final NetworkPaths paths;
     private final Path directory;
     private final NanoClock nanoClock;
@@ -75,14 +71,12 @@ public final class RunningDriver implements AutoCloseable {
     private final DriverWatch watch;
     /** Null if Aeron hides it. */
     private final RingBuffer commands;
-    /** Sender, receiver and conductor of a driver with one thread. It is set before that thread starts. */
-    private Agent shared;
-    /** Of a thread that receives beside other threads of the driver. */
-    private long receivedBytes;
+    /** What a guest runs. It is set before the thread of the driver starts. */
+    private IntSupplier dataTurn;
 
-    public RunningDriver(final DriverSettings settings, final NodeSleep nodeSleep) throws IOException {
+    public RunningDriver(final DriverSettings settings) throws IOException {
         this.settings = settings;
-        this.nodeSleep = nodeSleep;
+        requireCores(settings);
         threads = new AeronThreads(settings.errorHandler());
         final NamedDirectory named = settings.plane() == null ? null : NamedDirectory.of(settings.plane());
         final ProcessDirectory unnamed = named == null ? DriverDirectories.OF_PROCESS.create(SHARED_MEMORY) : null;
@@ -97,15 +91,15 @@ public final class RunningDriver implements AutoCloseable {
         try {
             final ChannelNodes nodes = settings.nodes();
             final long freeBytes = Files.getFileStore(directory.getParent()).getUsableSpace();
-            final DriverTurns turns = new DriverTurns(own(new SocketWait()));
+            turns = new DriverTurns(own(new SocketWait()), System::nanoTime);
+            turns.hasStrangers(settings.plane() == null ? nodes == null : named != null);
             paths = own(new NetworkPaths(directory.toString(), nanoClock, turns::wake));
             pacing = new SendPacing(settings.options(), settings.keys(), nodes, paths);
             final ReceiveMemory memory = new ReceiveMemory(
                     ReceiveMemory.within(settings.limits(), freeBytes), AeronClients.LINGER_NS, nanoClock);
             guard = new ReceiveGuard(memory, settings.keys(), nodes, paths, nanoClock);
-            load = new LineLoad(turns, System::nanoTime);
-            own(load.publish(directory.toString()));
-            final IdleStrategy sleep = load.newServiceStrategy(
+            own(turns.publish(directory.toString()));
+            final IdleStrategy sleep = turns.newServiceStrategy(
                     TimeUnit.MILLISECONDS.toNanos(nodes == null ? AeronClients.SLEEP_MS : NODE_SLEEP_MS));
             parts.push(threads::release);
             final MediaDriver driver =
@@ -123,10 +117,7 @@ public final class RunningDriver implements AutoCloseable {
                     named == null ? SharedMemory.WANTED_BYTES : 0,
                     this::onFailure);
             aeron = connect(driver, sleep);
-            if (settings.plane() != null) {
-                load.expectSilentStreams(driver.context().countersManager());
-            }
-            if (nodes == null) { // the thread of a node's driver has no turns for them
+            if (nodes == null) { // the streams of a node use their own sockets
                 paths.publish();
             }
             if (hasThreads()) {
@@ -143,6 +134,21 @@ public final class RunningDriver implements AutoCloseable {
             if (!hasStarted) {
                 CloseHelper.quietCloseAll(parts);
             }
+        }
+    }
+
+    /** A spinning thread that shares its core with the application delays each message by a time slice. */
+    private static void requireCores(final DriverSettings settings) {
+        final int spinning = switch (settings.threadingMode()) {
+            case INVOKER -> 0;
+            case SHARED, SHARED_NETWORK -> 1;
+            case DEDICATED -> 2;
+        };
+        final int cores = Runtime.getRuntime().availableProcessors();
+        if (settings.idle() == Profile.Idle.SPIN && cores <= spinning) {
+            throw new IllegalArgumentException("the profile has idle=spin, so it needs " + (spinning + 1)
+                    + " cores: " + spinning + " for the media driver, and one for the application. This process has "
+                    + cores + ". Use the default profile");
         }
     }
 
@@ -178,10 +184,7 @@ public final class RunningDriver implements AutoCloseable {
                 .termBufferSparseFile(false)
                 .performStorageChecks(true)
                 .socketRcvbufLength(bufferLength)
-                .errorHandler(error -> {
-                    TermMemory.onError(error);
-                    settings.errorHandler().onError(error);
-                })
+                .errorHandler(this::onError)
                 .sharedThreadFactory(threads::newDriverThread)
                 .sharedNetworkThreadFactory(threads::newDriverThread)
                 .senderThreadFactory(threads::newDriverThread)
@@ -211,64 +214,62 @@ public final class RunningDriver implements AutoCloseable {
                     .publicationConnectionTimeoutNs(settings.silenceNs())
                     .imageLivenessTimeoutNs(2 * settings.silenceNs());
         }
-        return settings.nodes() == null ? withThreads(context) : forNode(context, settings.nodes());
+        return withThreads(settings.nodes() == null ? context : forNode(context, settings.nodes()));
+    }
+
+    private void onError(final Throwable error) {
+        if (turns.isGuest()) { // the handler can close the stream that this thread is inside
+            turns.defer(() -> onError(error));
+        } else {
+            TermMemory.onError(error);
+            settings.errorHandler().onError(error);
+        }
     }
 
     private MediaDriver.Context withThreads(final MediaDriver.Context context) {
-        final Profile.Idle idle = settings.idle();
         if (settings.threadingMode() == ThreadingMode.INVOKER) {
             return context.asyncExecutorEnabled(false);
         }
         if (settings.threadingMode() == ThreadingMode.SHARED) {
             return context.sharedThreadFactory(runner -> {
-                        shared = ((AgentRunner) runner).agent();
+                        dataTurn = DriverInternals.dataTurn(((AgentRunner) runner).agent(), nanoClock);
                         return threads.newDriverThread(runner);
                     })
-                    .sharedIdleStrategy(new WorkingIdleStrategy(
-                            this::runPaths,
-                            new DriverIdleStrategy(guard, load, context, () -> runShared(context), idle)));
+                    .sharedIdleStrategy(receiving(context, this::runLines, () -> runAsGuest(context)));
         }
-        return context.sharedNetworkIdleStrategy(new WorkingIdleStrategy(
-                        () -> runPaths() + signalArrivals(context), DriverIdleStrategy.of(idle)))
-                .senderIdleStrategy(new WorkingIdleStrategy(pacing.answers()::poll, DriverIdleStrategy.of(idle)))
-                .receiverIdleStrategy(new WorkingIdleStrategy(
-                        () -> paths.onReceiverTurn() + signalArrivals(context), DriverIdleStrategy.of(idle)));
+        return context.sharedNetworkIdleStrategy(receiving(context, this::runLines, null))
+                .senderIdleStrategy(new WorkingIdleStrategy(pacing::onTurn, DriverIdleStrategy.of(settings.idle())))
+                .receiverIdleStrategy(receiving(context, paths::onReceiverTurn, null));
     }
 
-    private MediaDriver.Context forNode(final MediaDriver.Context context, final ChannelNodes nodes) {
+    private IdleStrategy receiving(
+            final MediaDriver.Context context, final IntSupplier work, final IntSupplier guestTurn) {
+        return new WorkingIdleStrategy(
+                work, new DriverIdleStrategy(guard, turns, context, pacing::isHolding, guestTurn, settings.idle()));
+    }
+
+    private static MediaDriver.Context forNode(final MediaDriver.Context context, final ChannelNodes nodes) {
         final int mtu = nodes.source().isLoopbackAddress()
                 ? LOOPBACK_MTU
                 : SystemUtil.getSizeAsInt(Configuration.MTU_LENGTH_PROP_NAME, ChannelNodes.MTU);
-        return context.sharedIdleStrategy(nodeSleep)
-                .mtuLength(mtu)
+        return context.mtuLength(mtu)
                 .nameResolver(new NodeResolver(nodes))
-                .senderPortManager(new NodePorts(true, nodes.source(), nodeSleep))
-                .receiverPortManager(new NodePorts(false, nodes.source(), nodeSleep));
+                .senderPortManager(new NodePorts(true, nodes.source()))
+                .receiverPortManager(new NodePorts(false, nodes.source()));
     }
 
     /** Runs a turn in another thread than the driver's, with the same handling of errors. */
-    private int runShared(final MediaDriver.Context context) {
+    private int runAsGuest(final MediaDriver.Context context) {
         try {
-            return shared.doWork() + runPaths();
+            return dataTurn.getAsInt() + runLines();
         } catch (final Exception e) {
             context.countedErrorHandler().onError(e);
             return 0;
         }
     }
 
-    private int signalArrivals(final MediaDriver.Context context) {
-        final long before = receivedBytes;
-        receivedBytes = context.systemCounters()
-                .get(SystemCounterDescriptor.BYTES_RECEIVED)
-                .getPlain();
-        if (receivedBytes != before) {
-            load.onReceived();
-        }
-        return 0;
-    }
-
-    private int runPaths() {
-        return paths.onReceiverTurn() + pacing.answers().poll();
+    private int runLines() {
+        return paths.onReceiverTurn() + pacing.onTurn();
     }
 
     private Aeron connect(final MediaDriver driver, final IdleStrategy sleep) {
@@ -280,7 +281,7 @@ public final class RunningDriver implements AutoCloseable {
             final AgentInvoker invoker = own(new AgentInvoker(
                     settings.errorHandler(),
                     null,
-                    new InvokedDriver(() -> agents.invoke() + runPaths() + watch.poll())));
+                    new InvokedDriver(() -> agents.invoke() + runLines() + watch.poll())));
             invoker.start();
             client.useConductorAgentInvoker(true).driverAgentInvoker(invoker);
         }

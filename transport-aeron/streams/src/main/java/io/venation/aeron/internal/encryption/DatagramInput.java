@@ -2,7 +2,6 @@ package io.venation.aeron.internal.encryption;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.status.SystemCounterDescriptor;
-import io.venation.aeron.internal.idle.SocketPoll;
 import io.venation.aeron.internal.socket.ReceiveBatch;
 import io.venation.security.internal.DatagramCipher;
 import io.venation.security.internal.DatagramKeys;
@@ -25,7 +24,7 @@ public final class DatagramInput {
     /** After so many datagrams, forged ones too, the socket is not read again in this turn of the driver. */
     private static final int TURN_LIMIT = 128;
 
-    private final SocketPoll socket;
+    private final Function<ByteBuffer, InetSocketAddress> socket;
     /** Null if the socket is not encrypted. */
     private final DatagramCipher cipher;
 
@@ -45,10 +44,7 @@ public final class DatagramInput {
             final Function<ByteBuffer, InetSocketAddress> single,
             final DatagramKeys keys,
             final MediaDriver.Context context) {
-        socket = new SocketPoll(
-                buffer -> receivesBatches() ? batch.fill() : single.apply(buffer),
-                context.receiverCachedNanoClock(),
-                context.sharedIdleStrategy());
+        socket = buffer -> receivesBatches() ? batch.fill() : single.apply(buffer);
         cipher = keys == null
                 ? null
                 : new DatagramCipher(
@@ -80,9 +76,9 @@ public final class DatagramInput {
         turnCount = 0;
     }
 
-    /** Returns whether the caller should process further datagrams before the driver has its next turn. */
+    /** Returns whether the caller may process further datagrams before the driver has its next turn. */
     public boolean mayContinue() {
-        return turnCount < TURN_LIMIT && socket.driverSleeps();
+        return turnCount < TURN_LIMIT;
     }
 
     /** Returns whether datagrams have left the socket, and wait here. A selector does not see them. */

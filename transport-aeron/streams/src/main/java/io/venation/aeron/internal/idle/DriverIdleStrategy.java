@@ -5,7 +5,7 @@ import io.aeron.driver.status.SystemCounterDescriptor;
 import io.venation.aeron.internal.DriverInternals;
 import io.venation.tuning.Profile;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
@@ -13,54 +13,58 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
 
 /**
- * Lets the driver's thread wait for datagrams. Under a light {@link LineLoad}, it waits for a signal, and shares its {@link DriverTurns}.
- * Otherwise it sleeps for a fixed time between the datagrams of another machine, because a turn without a datagram costs as much as one
- * with a datagram. For peers on this machine it uses the strategy of the profile; under a light load only if that strategy never sleeps.
+ * Passes the results of a driver's turns on to its {@link DriverTurns}, and lets the thread that receives its datagrams wait. If that is
+ * the only thread of the driver, and the profile lets it sleep, it waits for signals and admits guests.
  */
 public final class DriverIdleStrategy implements IdleStrategy {
-    /** Socket buffers of the default size hold what 5 Gbit/s bring in this time. */
-    public static final long LINE_SLEEP_NS = TimeUnit.MICROSECONDS.toNanos(200);
-
     /** A turn with more bytes has moved data, and not only heartbeats. */
     private static final int CONTROL_BYTES = 256;
 
-    private final IdleStrategy local;
-    private final boolean profileSleeps;
     private final Arrivals arrivals;
-    private final LineLoad load;
     private final DriverTurns turns;
+    private final SleepTimes times;
     private final MediaDriver.Context context;
-    private final IntSupplier turn;
-    private final Runnable sleep = this::sleep;
-    private final Runnable wakeAgents;
-    /** Null before the first turn, and if Aeron hides it. */
-    private RingBuffer commands;
+    private final IdleStrategy ofProfile;
+    private final BooleanSupplier isPacing;
+    /** Null if the driver admits no guests. */
+    private final IntSupplier guestTurn;
 
-    private boolean hasStarted;
+    private final Runnable sleep = this::sleep;
+
+    // null before the first turn
+    private RingBuffer commands;
+    private AtomicCounter sent;
+    private AtomicCounter received;
+
     private long changeCount;
     private long sentBytes;
     private long receivedBytes;
+    /** Whether data waits for the rate of its line, which only a timer can serve. */
+    private volatile boolean needsTimer;
 
-    /** Creates the strategy of a driver. Other threads call {@code turn} to run all its parts once. */
+    /**
+     * Creates the strategy of a driver.
+     *
+     * @param isPacing  tells whether the last turn has held data back for the rate of its line.
+     * @param guestTurn sends, receives and moves the windows once; null if the driver has several threads.
+     */
     public DriverIdleStrategy(
             final Arrivals arrivals,
-            final LineLoad load,
+            final DriverTurns turns,
             final MediaDriver.Context context,
-            final IntSupplier turn,
+            final BooleanSupplier isPacing,
+            final IntSupplier guestTurn,
             final Profile.Idle idle) {
         this.arrivals = arrivals;
-        this.load = load;
+        this.turns = turns;
         this.context = context;
-        this.turn = turn;
-        turns = load.turns();
-        wakeAgents = load::wakeAgents;
-        local = of(idle);
-        profileSleeps = idle == Profile.Idle.BACKOFF || idle == Profile.Idle.SLEEP;
-        if (profileSleeps) {
-            load.allowRest();
-        }
+        this.isPacing = isPacing;
+        this.guestTurn = idle == Profile.Idle.BACKOFF || idle == Profile.Idle.SLEEP ? guestTurn : null;
+        times = turns.times;
+        ofProfile = of(idle);
     }
 
     /** Creates the strategy that a profile names, for one thread. */
@@ -68,30 +72,31 @@ public final class DriverIdleStrategy implements IdleStrategy {
         return switch (idle) {
             case BACKOFF ->
                 new BackoffIdleStrategy(10, 20, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(100));
-            case SLEEP -> new SleepingIdleStrategy(LINE_SLEEP_NS);
+            case SLEEP -> new SleepingIdleStrategy(SleepTimes.SHORT_NS);
             case YIELD -> YieldingIdleStrategy.INSTANCE;
             case SPIN -> BusySpinIdleStrategy.INSTANCE;
         };
     }
 
-    /** Returns whether the driver sleeps as soon as it has no work. */
-    boolean sleeps() {
-        return arrivals.hasLine();
-    }
-
-    /** Returns whether a datagram ends the sleep of some thread. */
-    boolean awaitsEvents() {
-        return load.isSignalled();
-    }
-
-    SocketWait socketWait() {
-        return turns.sockets();
+    /** Returns the turns of a driver, or null if it admits no guests. */
+    public static DriverTurns turnsOf(final MediaDriver.Context context) {
+        return context.sharedIdleStrategy() instanceof final WorkingIdleStrategy working
+                        && working.strategy() instanceof final DriverIdleStrategy driver
+                        && driver.guestTurn != null
+                ? driver.turns
+                : null;
     }
 
     @Override
     public void idle(final int workCount) {
-        if (onTurns(workCount)) {
+        if (sent == null) {
+            start();
+        }
+        final int taskCount = runDeferred();
+        if (onTurns(workCount + taskCount)) {
             reset();
+        } else if (guestTurn == null) {
+            ofProfile.idle();
         } else {
             turns.pause(sleep);
         }
@@ -102,74 +107,85 @@ public final class DriverIdleStrategy implements IdleStrategy {
         idle(0);
     }
 
-    private void sleep() {
-        if (load.isSignalled() && !load.hasSilentStreams() && (profileSleeps || sleeps())) {
-            turns.awaitSignal(load.sleepNs(LINE_SLEEP_NS), wakeAgents);
-        } else if (sleeps()) {
-            LockSupport.parkNanos(load.batchNs(LINE_SLEEP_NS));
-        } else {
-            local.idle();
+    private void start() {
+        commands = DriverInternals.commands(context);
+        sent = context.systemCounters().get(SystemCounterDescriptor.BYTES_SENT);
+        received = context.systemCounters().get(SystemCounterDescriptor.BYTES_RECEIVED);
+        if (guestTurn != null) {
+            turns.admitGuests(this::run);
         }
     }
 
-    /** Runs the driver in another thread. */
+    private int runDeferred() {
+        final Runnable task = turns.takeDeferred();
+        if (task == null) {
+            return 0;
+        }
+        try {
+            task.run();
+        } catch (final RuntimeException e) {
+            context.countedErrorHandler().onError(e);
+        }
+        return 1;
+    }
+
+    private void sleep() {
+        final long batchNs = times.batchNs();
+        if (!turns.isSignalled() && !arrivals.hasLine()) {
+            ofProfile.idle();
+        } else if (!turns.isSignalled() || needsTimer || batchNs > 0) {
+            Sleeper.current().park(Math.max(batchNs, SleepTimes.SHORT_NS));
+        } else {
+            turns.awaitSignal();
+        }
+    }
+
+    /** Runs the driver in a guest. */
     private boolean run(final int turnLimit) {
+        final boolean hadTimer = needsTimer;
         int total = 0;
         int work = 1;
         for (int i = 0; i < turnLimit && work > 0; i++) {
-            work = turn.getAsInt();
+            work = guestTurn.getAsInt();
             total += work;
         }
-        onTurns(total);
-        return work <= 0;
+        final boolean hasWorked = onTurns(total);
+        if (needsTimer && !hadTimer) {
+            turns.wake();
+        }
+        return turnLimit == 1 ? !hasWorked : work <= 0;
     }
 
-    /** Passes the result of turns on to the agents. Returns whether they have done work. */
+    /** Passes the result of turns on to the threads that wait. Returns whether the turns have done work. */
     private boolean onTurns(final int workCount) {
-        final long received = total(SystemCounterDescriptor.BYTES_RECEIVED);
+        final long sentLength = sent.getPlain() - sentBytes;
+        final long receivedLength = received.getPlain() - receivedBytes;
+        sentBytes += sentLength;
+        receivedBytes += receivedLength;
         // An endpoint processes the datagrams of a network path itself, so Aeron reports no work for them.
-        final boolean hasWorked = workCount > 0 || (received != receivedBytes && load.isLight());
-        if (hasWorked) {
-            final long sent = total(SystemCounterDescriptor.BYTES_SENT);
-            if (received != receivedBytes || sent == sentBytes) { // a turn that has only sent gives the agents no work
-                load.wakeAgents();
-            }
-            if (sent - sentBytes + received - receivedBytes > CONTROL_BYTES) {
-                load.onData();
-            }
-            sentBytes = sent;
-            receivedBytes = received;
+        final boolean hasWorked = workCount > 0 || receivedLength > 0;
+        if (hasWorked && (receivedLength > 0 || sentLength == 0)) { // a turn that has only sent gives nobody work
+            turns.signal(arrivals.takeStreams() | Waiter.OTHER);
         }
-        updateLoad();
-        return hasWorked;
-    }
-
-    private void updateLoad() {
-        if (!hasStarted) {
-            hasStarted = true;
-            commands = DriverInternals.commands(context);
-            turns.start(this::run);
+        if (sentLength + receivedLength > CONTROL_BYTES) {
+            times.onWork();
         }
-        final long nowNs = context.senderCachedNanoClock().nanoTime();
+        if (guestTurn != null && needsTimer != isPacing.getAsBoolean()) {
+            needsTimer = !needsTimer;
+        }
         final long count = commands == null ? changeCount + 1 : commands.producerPosition() + arrivals.setupCount();
         if (count != changeCount) {
             changeCount = count;
-            load.onChange(nowNs);
+            turns.onChange();
         }
-        if (load.isDue(nowNs)) {
-            load.update(
-                    total(SystemCounterDescriptor.BYTES_SENT) + total(SystemCounterDescriptor.BYTES_RECEIVED),
-                    arrivals.shortestRoundTripNs(),
-                    nowNs);
+        if (times.add(sentLength + receivedLength) && times.measure(arrivals.shortestRoundTripNs())) {
+            turns.wake();
         }
-    }
-
-    private long total(final SystemCounterDescriptor counter) {
-        return context.systemCounters().get(counter).getPlain();
+        return hasWorked;
     }
 
     @Override
     public void reset() {
-        local.reset();
+        ofProfile.reset();
     }
 }

@@ -1,6 +1,5 @@
 package io.venation.aeron.internal.idle;
 
-import io.venation.internal.Timers;
 import java.io.IOException;
 import java.nio.channels.Selector;
 import java.util.concurrent.TimeUnit;
@@ -8,7 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /** Wakes one thread, whether it is parked or waits for sockets. A running thread keeps the wake-up for its next sleep. Allocates nothing. */
-public final class Sleeper {
+public final class Sleeper implements Waiter {
     private static final ThreadLocal<Sleeper> OWN = ThreadLocal.withInitial(Sleeper::new);
 
     private final Thread thread = Thread.currentThread();
@@ -24,7 +23,9 @@ public final class Sleeper {
 
     /** Ends the current sleep, or prevents the next one. Any thread. */
     public void wake() {
-        isWoken.set(true);
+        if (isWoken.getAndSet(true)) {
+            return;
+        }
         final Selector sockets = selector;
         if (sockets == null) {
             LockSupport.unpark(thread);
@@ -33,17 +34,23 @@ public final class Sleeper {
         }
     }
 
-    boolean isAlive() {
-        return thread.isAlive();
+    /** The thread of an agent waits for {@link #OTHER}, which the driver also signals for each datagram. */
+    @Override
+    public boolean wake(final long events) {
+        final boolean isOther = (events & OTHER) != 0 && !thread.equals(Thread.currentThread());
+        if (isOther) {
+            wake();
+        }
+        return isOther;
     }
 
-    /** Waits for a wake-up. The timeout only serves events without one. */
-    void park(final long timeoutNs) {
-        pause(Timers.ns(timeoutNs));
+    @Override
+    public boolean isGone() {
+        return !thread.isAlive();
     }
 
-    /** Sleeps for a time that is expected to pass. */
-    void pause(final long timeNs) {
+    /** Sleeps until a wake-up, or until a time has passed. */
+    void park(final long timeNs) {
         if (!isWoken.get()) {
             LockSupport.parkNanos(timeNs);
         }
@@ -51,11 +58,10 @@ public final class Sleeper {
     }
 
     /** Sleeps for at least a millisecond, unless it is woken. Returns whether a socket is ready. */
-    boolean select(final Selector sockets, final long timeoutNs) throws IOException {
+    boolean select(final Selector sockets, final long timeNs) throws IOException {
         selector = sockets;
         try {
-            return !isWoken.get()
-                    && sockets.select(_ -> {}, Math.max(1, TimeUnit.NANOSECONDS.toMillis(Timers.ns(timeoutNs)))) > 0;
+            return !isWoken.get() && sockets.select(_ -> {}, Math.max(1, TimeUnit.NANOSECONDS.toMillis(timeNs))) > 0;
         } finally {
             selector = null;
             isWoken.getAndSet(false);

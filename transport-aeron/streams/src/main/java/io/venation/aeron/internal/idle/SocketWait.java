@@ -22,21 +22,19 @@ public final class SocketWait implements AutoCloseable {
 
     /** Wakes a driver when a datagram arrives at one of its sockets, if its idle strategy waits for that. */
     public static void watch(final DatagramChannel socket, final MediaDriver.Context context) {
-        if (WorkingIdleStrategy.unwrap(context.sharedIdleStrategy()) instanceof final DriverIdleStrategy driver) {
+        if (DriverIdleStrategy.turnsOf(context) instanceof final DriverTurns turns) {
             try {
-                socket.register(driver.socketWait().sockets, SelectionKey.OP_READ);
+                socket.register(turns.sockets.sockets, SelectionKey.OP_READ);
             } catch (final IOException e) {
                 throw new UncheckedIOException(e);
             }
-        } else if (context.sharedIdleStrategy() instanceof NodeSleep node) {
-            node.watch(socket);
         }
     }
 
     /** Ends {@link #watch} for a socket that Aeron is about to close. */
     public static void unwatch(final DatagramChannel socket, final MediaDriver.Context context) {
-        if (WorkingIdleStrategy.unwrap(context.sharedIdleStrategy()) instanceof final DriverIdleStrategy driver) {
-            final SelectionKey key = socket.keyFor(driver.socketWait().sockets);
+        if (DriverIdleStrategy.turnsOf(context) instanceof final DriverTurns turns) {
+            final SelectionKey key = socket.keyFor(turns.sockets.sockets);
             if (key != null) {
                 key.cancel();
                 release(context);
@@ -46,8 +44,8 @@ public final class SocketWait implements AutoCloseable {
 
     /** Frees the ports of a driver's closed sockets, which its selector would keep until the next sleep. */
     public static void release(final MediaDriver.Context context) {
-        if (WorkingIdleStrategy.unwrap(context.sharedIdleStrategy()) instanceof final DriverIdleStrategy driver) {
-            driver.socketWait().release();
+        if (DriverIdleStrategy.turnsOf(context) instanceof final DriverTurns turns) {
+            turns.sockets.release();
         }
     }
 

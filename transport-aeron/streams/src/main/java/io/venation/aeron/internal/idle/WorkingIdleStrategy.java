@@ -10,11 +10,6 @@ import org.agrona.concurrent.IdleStrategy;
  * @param strategy waits if neither Aeron nor this work has done anything.
  */
 public record WorkingIdleStrategy(IntSupplier work, IdleStrategy strategy) implements IdleStrategy {
-    /** Returns the strategy that waits, with or without this wrapper. */
-    static IdleStrategy unwrap(final IdleStrategy any) {
-        return any instanceof final WorkingIdleStrategy working ? working.strategy : any;
-    }
-
     @Override
     public void idle(final int workCount) {
         strategy.idle(workCount + work.getAsInt());

@@ -211,7 +211,7 @@ public final class NetworkPaths implements AutoCloseable {
             return 0;
         }
         try {
-            return answers.read(handler);
+            return Tunnel.read(answers, handler);
         } finally {
             gate.leave();
         }

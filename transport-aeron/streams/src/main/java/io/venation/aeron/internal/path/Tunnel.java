@@ -15,6 +15,7 @@ import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
+import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RecordDescriptor;
@@ -55,6 +56,12 @@ final class Tunnel {
     static RingBuffer newRing(final int capacity) {
         return new OneToOneRingBuffer(
                 new UnsafeBuffer(ByteBuffer.allocateDirect(capacity + RingBufferDescriptor.TRAILER_LENGTH)));
+    }
+
+    /** Returns the number of messages. A read stops at the end of the ring, so a result of 0 would not show that the ring is empty. */
+    static int read(final RingBuffer ring, final MessageHandler handler) {
+        final int count = ring.read(handler);
+        return count > 0 ? count : ring.read(handler);
     }
 
     void open(final TunnelEnd.Output connected) {

@@ -76,7 +76,7 @@ final class TunnelInput {
             return 0;
         }
         try {
-            return ring.read(handler);
+            return Tunnel.read(ring, handler);
         } finally {
             gate.leave();
         }

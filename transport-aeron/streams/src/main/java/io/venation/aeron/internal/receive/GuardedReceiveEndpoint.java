@@ -19,6 +19,8 @@ import io.venation.aeron.internal.TermMemory;
 import io.venation.aeron.internal.congestion.LineReport;
 import io.venation.aeron.internal.encryption.DatagramInput;
 import io.venation.aeron.internal.encryption.EndpointKeys;
+import io.venation.aeron.internal.idle.DriverIdleStrategy;
+import io.venation.aeron.internal.idle.DriverTurns;
 import io.venation.aeron.internal.idle.SocketWait;
 import io.venation.aeron.internal.path.NetworkPath;
 import io.venation.aeron.internal.path.PathSocket;
@@ -103,6 +105,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     private boolean mayOpenBatch;
 
     private boolean needsBatch;
+    private boolean isClosed;
     /** Null for multicast, and for several destinations. */
     private PathSocket paths;
     /** How many datagrams the current one stands for. */
@@ -215,7 +218,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
                 continue;
             }
             mergedCount = input.mergedCount();
-            if (source == null || !(input.hasWaiting() || input.mayContinue())) {
+            if (source == null || !(input.hasWaiting() || mayContinue())) {
                 return source;
             }
             if (arrived.byteBuffer() != buffer) {
@@ -226,6 +229,10 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             }
             dispatch(buffer.position(), source);
         }
+    }
+
+    private boolean mayContinue() {
+        return input.mayContinue() && guard.hasLine() && guard.nodes() == null;
     }
 
     private void onTunnelled(final ByteBuffer datagram, final InetSocketAddress source) {
@@ -491,6 +498,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         final int result = super.onDataPacket(header, buffer, newLength, source, transportIndex);
         if (result > 0 && overRuns.get() + underRuns.get() == outsideCount) {
             image.received(); // the datagram was in the window, so Aeron has written it
+            guard.onData(header.streamId());
             if (line != null) {
                 if (!isRebuilt) {
                     line.keep(termId, termOffset, buffer, newLength, image.spanLength(), mergedCount);
@@ -543,6 +551,15 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         final ImageGuard image = images.get(Hashing.compoundKey(header.streamId(), header.sessionId()));
         if (image != null && !isFrom(image, source)) {
             refuse(source, "the stream belongs to another address");
+            return;
+        }
+        if (image == null && DriverIdleStrategy.turnsOf(context) instanceof final DriverTurns turns && turns.isGuest()) {
+            final SetupFlyweight copy = HeldSetups.copyOf(header); // Aeron would create the image's file in this call
+            turns.defer(() -> {
+                if (!isClosed && (!hasDestinationControl() || hasDestination(transportIndex))) {
+                    begin(copy, SetupFlyweight.HEADER_LENGTH, source, transportIndex, isSourceTrue);
+                }
+            });
             return;
         }
         final DatagramPeer peer = PeerAddress.peer(source);
@@ -663,6 +680,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
 
     @Override
     public void close() {
+        isClosed = true;
         if (paths != null) {
             paths.close();
         }

@@ -29,11 +29,15 @@ final class HeldSetups {
         if (byNumber.size() == LIMIT) {
             byNumber.pollFirstEntry();
         }
+        final long number = random.nextLong();
+        byNumber.put(number, new Held(copyOf(setup), source));
+        return number;
+    }
+
+    static SetupFlyweight copyOf(final SetupFlyweight setup) {
         final byte[] copy = new byte[SetupFlyweight.HEADER_LENGTH];
         setup.getBytes(0, copy);
-        final long number = random.nextLong();
-        byNumber.put(number, new Held(new SetupFlyweight(new UnsafeBuffer(copy)), source));
-        return number;
+        return new SetupFlyweight(new UnsafeBuffer(copy));
     }
 
     /** Removes and returns the announcement that has this number, or returns null. */

@@ -16,6 +16,7 @@ import io.venation.aeron.internal.encryption.ChannelNodes;
 import io.venation.aeron.internal.encryption.EndpointKeys;
 import io.venation.aeron.internal.encryption.StreamGates;
 import io.venation.aeron.internal.idle.Arrivals;
+import io.venation.aeron.internal.idle.Waiter;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.security.internal.DatagramKeys;
 import io.venation.security.internal.DatagramPeer;
@@ -59,6 +60,7 @@ public final class ReceiveGuard implements Arrivals, ReceiveChannelEndpointSuppl
     private final StreamGates gates = new StreamGates();
     private final AtomicLong setupCount = new AtomicLong();
 
+    private long arrivedStreams;
     private long refusedCount;
     private long nextReportNs;
 
@@ -180,6 +182,17 @@ public final class ReceiveGuard implements Arrivals, ReceiveChannelEndpointSuppl
     @Override
     public long setupCount() {
         return setupCount.get();
+    }
+
+    void onData(final int streamId) {
+        arrivedStreams |= Waiter.bitOf(streamId);
+    }
+
+    @Override
+    public long takeStreams() {
+        final long streams = arrivedStreams;
+        arrivedStreams = 0;
+        return streams;
     }
 
     @Override

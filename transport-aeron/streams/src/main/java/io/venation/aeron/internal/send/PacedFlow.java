@@ -367,18 +367,25 @@ final class PacedFlow extends UnicastFlowControl {
             return senderLimit;
         }
         // If there is room for the next datagram, none waits.
-        if (senderLimit - senderPosition >= mtu) {
+        final boolean isDrained = senderLimit - senderPosition >= mtu;
+        if (isDrained) {
             onDrained(nowNs);
         }
         final int budget = repair(rate.budget(nowNs));
         output.flush(this);
         final long windowLength = rate.windowLength() + omittedBytes - omittedBytesAt[part(arrivedPosition)];
-        return repairs.isEmpty()
+        final long limit = repairs.isEmpty()
                 ? Math.clamp(
                         Math.min(windowEnd, arrivedPosition + windowLength),
                         senderPosition,
                         senderPosition + (budget > 0 ? Math.max(budget, mtu) : 0)) // a datagram can exceed any budget
                 : senderPosition;
+        if (!isDrained && limit > senderLimit) {
+            pacing.onOpened();
+        } else if (budget <= 0 && !(isDrained && repairs.isEmpty())) {
+            pacing.onHeld();
+        }
+        return limit;
     }
 
     /** Sends the end of the stream at once, because a close waits for the answer. Aeron would wait up to 100 ms. */

@@ -14,7 +14,6 @@ import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
 import io.venation.aeron.internal.congestion.LineReport;
 import io.venation.aeron.internal.encryption.EndpointKeys;
-import io.venation.aeron.internal.idle.SocketPoll;
 import io.venation.aeron.internal.idle.SocketWait;
 import io.venation.aeron.internal.socket.DatagramBatch;
 import io.venation.aeron.internal.socket.PeerFilter;
@@ -54,7 +53,6 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     private static final int ANSWER_IDS_OFFSET = HeaderFlyweight.MIN_HEADER_LENGTH;
 
     private final SendPacing pacing;
-    private final SocketPoll socket;
     private final DatagramCipher cipher;
     private final Long2ObjectHashMap<PacedFlow> flows = new Long2ObjectHashMap<>();
     /**
@@ -90,13 +88,12 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
             final MediaDriver.Context context) {
         super(channel, status, context);
         this.pacing = pacing;
-        socket = new SocketPoll(super::receive, context.senderCachedNanoClock(), context.sharedIdleStrategy());
         cipher = keys == null
                 ? null
                 : new DatagramCipher(
                         keys,
                         true,
-                        socket,
+                        super::receive,
                         context.senderCachedNanoClock(),
                         context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS));
         copy = channel.isMultiDestination() && keys != null
@@ -154,7 +151,7 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     @Override
     public InetSocketAddress receive(final ByteBuffer buffer) {
         if (cipher == null) {
-            final InetSocketAddress source = socket.apply(buffer);
+            final InetSocketAddress source = super.receive(buffer);
             return source != null && filter.mayContinue(source) ? source : null;
         }
         final InetSocketAddress source = cipher.receive(buffer);

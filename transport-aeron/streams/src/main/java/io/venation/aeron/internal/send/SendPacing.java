@@ -40,6 +40,11 @@ public final class SendPacing implements SendChannelEndpointSupplier, FlowContro
     private final NetworkPaths paths;
     private final PathAnswers answers;
 
+    // of the current turn of the sender, and of the last one
+    private int openedCount;
+    private boolean holds;
+    private boolean hasHeld;
+
     /**
      * Creates the pacing of a driver without streams.
      *
@@ -57,8 +62,32 @@ public final class SendPacing implements SendChannelEndpointSupplier, FlowContro
         answers = new PathAnswers(paths);
     }
 
-    public PathAnswers answers() {
+    PathAnswers answers() {
         return answers;
+    }
+
+    /** Notes that a stream may send data that it has held back. Aeron does that only in its next turn. */
+    void onOpened() {
+        openedCount++;
+    }
+
+    /** Notes that a stream holds data back for the rate of its line. */
+    void onHeld() {
+        holds = true;
+    }
+
+    /** Ends a turn of the driver's sender. Returns the work that Aeron does not count. */
+    public int onTurn() {
+        final int work = openedCount + answers.poll();
+        openedCount = 0;
+        hasHeld = holds;
+        holds = false;
+        return work;
+    }
+
+    /** Returns whether data has waited for the rate of its line in the last turn. For the driver's sender. */
+    public boolean isHolding() {
+        return hasHeld;
     }
 
     LocalUsers localUsers() {

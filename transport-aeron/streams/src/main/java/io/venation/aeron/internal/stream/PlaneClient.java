@@ -4,11 +4,13 @@ import io.aeron.Aeron;
 import io.aeron.AeronCounters;
 import io.aeron.Image;
 import io.venation.aeron.internal.AeronClients;
+import io.venation.aeron.internal.idle.DriverTurns;
 import io.venation.internal.CallGate;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.status.CountersReader;
@@ -19,19 +21,40 @@ import org.agrona.concurrent.status.CountersReader;
  */
 public final class PlaneClient {
     /** For a stream whose client belongs to the caller. */
-    public static final PlaneClient NONE = new PlaneClient(null, new CallGate(() -> {}));
+    public static final PlaneClient NONE = new PlaneClient(null, new CallGate(() -> {}), null, () -> 0);
 
     /** Each stream of frames stays inside until it is released. */
     public final CallGate gate;
 
     private final Aeron aeron;
+    private final DriverTurns turns;
+    private final IntSupplier invoker;
 
     /** Whether a thread can still write into a claim that another thread has aborted. */
     private volatile boolean hasStrayClaim;
 
-    public PlaneClient(final Aeron aeron, final CallGate gate) {
+    /**
+     * Creates the client of a plane.
+     *
+     * @param turns   of its driver; null unless that has a thread in this process.
+     * @param invoker runs the parts of the plane that have no thread.
+     */
+    public PlaneClient(final Aeron aeron, final CallGate gate, final DriverTurns turns, final IntSupplier invoker) {
         this.aeron = aeron;
         this.gate = gate;
+        this.turns = turns;
+        this.invoker = invoker;
+    }
+
+    public StreamTurns turnsOf(final String channel, final int streamId) {
+        return new StreamTurns(turns, invoker, channel, streamId);
+    }
+
+    /** Notes that the application can use Aeron's own API. */
+    public void onStranger() {
+        if (turns != null && !turns.hasStrangers()) {
+            turns.hasStrangers(true);
+        }
     }
 
     /** Reads the memory of a stream. Returns false if it is gone. */
@@ -51,6 +74,9 @@ public final class PlaneClient {
      * own. The caller keeps its interrupt status.
      */
     public <T> T call(final Supplier<T> request) {
+        if (turns != null) {
+            turns.onChange();
+        }
         final CompletableFuture<T> result = new CompletableFuture<>();
         if (mustStayOnThread()) {
             AeronClients.withoutInterrupt(() -> result.completeAsync(request, Runnable::run));

@@ -1,18 +1,14 @@
 package io.venation.aeron.internal.idle;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.driver.status.SystemCounters;
 import io.venation.tuning.Profile;
 import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.CachedNanoClock;
-import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersManager;
 import org.junit.jupiter.api.Test;
@@ -32,6 +28,11 @@ final class DriverIdleStrategyTest {
         }
 
         @Override
+        public long takeStreams() {
+            return 0;
+        }
+
+        @Override
         public long shortestRoundTripNs() {
             return 0;
         }
@@ -42,32 +43,15 @@ final class DriverIdleStrategyTest {
         final SystemCounters counters = new SystemCounters(new CountersManager(
                 new UnsafeBuffer(ByteBuffer.allocateDirect(1 << 18)),
                 new UnsafeBuffer(ByteBuffer.allocateDirect(1 << 16))));
-        final CachedNanoClock clock = new CachedNanoClock();
-        clock.update(TimeUnit.SECONDS.toNanos(1));
-        final MediaDriver.Context context =
-                new MediaDriver.Context().systemCounters(counters).senderCachedNanoClock(clock);
-        final SocketWait wait = new SocketWait();
-        final LineLoad load = new LineLoad(new DriverTurns(wait), clock);
-        final IdleStrategy sleep = load.newAgentStrategy(TimeUnit.HOURS.toNanos(1));
-        load.update(0, 0, clock.nanoTime());
-        load.onChange(clock.nanoTime()); // otherwise the first turn would wake the agent for a new stream
-        final AtomicBoolean hasArrived = new AtomicBoolean();
-        final CountDownLatch isRegistered = new CountDownLatch(1);
-        final Thread agent = Thread.ofPlatform().daemon().start(() -> {
-            sleep.idle(0); // the first call does not sleep
-            isRegistered.countDown();
-            do {
-                sleep.idle(0);
-            } while (!hasArrived.get());
-        });
-        isRegistered.await();
-
-        try (wait) {
-            hasArrived.set(true);
+        final MediaDriver.Context context = new MediaDriver.Context().systemCounters(counters);
+        final AtomicLong signalled = new AtomicLong();
+        try (SocketWait wait = new SocketWait()) {
+            final DriverTurns turns = new DriverTurns(wait, new CachedNanoClock());
+            turns.add(events -> signalled.getAndSet(events) != 0);
             counters.get(SystemCounterDescriptor.BYTES_RECEIVED).getAndAdd(100);
-            new DriverIdleStrategy(new OnePath(), load, context, () -> 0, Profile.Idle.SLEEP).idle(0);
+            new DriverIdleStrategy(new OnePath(), turns, context, () -> false, () -> 0, Profile.Idle.SLEEP).idle(0);
         }
 
-        assertTrue(agent.join(Duration.ofSeconds(30)));
+        assertEquals(Waiter.OTHER, signalled.get());
     }
 }

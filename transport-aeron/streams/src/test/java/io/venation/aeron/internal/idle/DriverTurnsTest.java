@@ -4,13 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.aeron.Aeron;
 import io.aeron.Publication;
 import io.aeron.Subscription;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.FreePort;
 import io.venation.aeron.LatticePlane;
+import io.venation.aeron.PlaneContext;
 import io.venation.transfer.Turns;
+import io.venation.tuning.Profile;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -45,12 +47,12 @@ final class DriverTurnsTest {
         };
         try (SocketWait sockets = new SocketWait();
                 ExecutorService threads = Executors.newCachedThreadPool()) {
-            final DriverTurns turns = new DriverTurns(sockets);
+            final DriverTurns turns = new DriverTurns(sockets, System::nanoTime);
             final Future<?> own = threads.submit(() -> {
-                turns.start(driver);
+                turns.admitGuests(driver);
                 while (!isClosed.get()) {
                     driver.run(1);
-                    turns.pause(() -> turns.awaitSignal(HOUR_NS, () -> {}));
+                    turns.pause(() -> Sleeper.current().park(HOUR_NS));
                 }
             });
             final Callable<Void> offer = () -> {
@@ -84,7 +86,7 @@ final class DriverTurnsTest {
             final Publication publication = sender.aeron().addPublication(channel, 1);
             final IdleStrategy agent = receiver.newIdleStrategy();
             Turns.until(() ->
-                    publication.isConnected() && LineLoad.of(receiver.aeron()).isSignalled());
+                    publication.isConnected() && DriverTurns.of(receiver.aeron()).isSignalled());
             for (int i = 0; i < 10; i++) { // this thread takes the sockets, and then never returns to them
                 agent.idle(0);
             }
@@ -94,21 +96,19 @@ final class DriverTurnsTest {
     }
 
     @Test
-    void shouldKeepTheTimerOnlyWhileAnApplicationHasStreams() throws Exception {
-        try (LatticePlane plane = LatticePlane.launch()) {
-            final Aeron aeron = plane.aeron();
-            final LineLoad load = LineLoad.of(aeron);
-            plane.driver().newIdleStrategy().idle(1);
-            LineLoad.ofSession(aeron, aeron.addSubscription("aeron:ipc", 1));
-            LineLoad.ofSession(aeron, aeron.addExclusivePublication("aeron:ipc?term-length=64k", 1));
-            Turns.until(() -> load.isSignalled() && !load.hasSilentStreams());
-            try (Subscription _ = aeron.addSubscription("aeron:ipc", 1)) {
-                Turns.until(load::hasSilentStreams);
-            }
-            Turns.until(() -> !load.hasSilentStreams());
-            aeron.addPublication("aeron:ipc?term-length=64k", 2);
-            Turns.until(load::hasSilentStreams);
-            assertTrue(load.isLight(), "the agents still get signals");
+    void shouldRefuseToSpinWithoutAFreeCore() {
+        final int cores = Runtime.getRuntime().availableProcessors();
+        final Profile spinning = Profile.named("low-latency");
+        assertEquals(cores > 2, starts(spinning));
+        assertEquals(cores > 1, starts(spinning.with(Profile.Key.THREADS, "shared")));
+    }
+
+    private static boolean starts(final Profile profile) {
+        try (LatticePlane plane = LatticePlane.launch(new PlaneContext(profile))) {
+            return !plane.isClosed();
+        } catch (final IOException | IllegalArgumentException e) {
+            assertTrue(e.getMessage().endsWith("Use the default profile"), e::toString);
+            return false;
         }
     }
 }

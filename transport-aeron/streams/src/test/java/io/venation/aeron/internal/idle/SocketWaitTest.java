@@ -73,8 +73,9 @@ final class SocketWaitTest {
     void shouldWakeForADatagramAndFreeThePortOfAClosedSocket() throws IOException {
         try (SocketWait wait = new SocketWait()) {
             final MediaDriver.Context context = new MediaDriver.Context();
-            context.sharedIdleStrategy(new DriverIdleStrategy(
-                    null, new LineLoad(new DriverTurns(wait), System::nanoTime), context, () -> 0, Profile.Idle.SLEEP));
+            final DriverTurns turns = new DriverTurns(wait, System::nanoTime);
+            context.sharedIdleStrategy(new WorkingIdleStrategy(
+                    () -> 0, new DriverIdleStrategy(null, turns, context, () -> false, () -> 0, Profile.Idle.SLEEP)));
             final SocketAddress address;
             try (DatagramChannel socket =
                     DatagramChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {

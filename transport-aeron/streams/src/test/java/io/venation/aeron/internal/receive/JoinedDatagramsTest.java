@@ -16,10 +16,6 @@ import io.venation.aeron.LineOptions;
 import io.venation.aeron.ReceiveLimits;
 import io.venation.aeron.internal.ChannelProfile;
 import io.venation.aeron.internal.encryption.ChannelKeys;
-import io.venation.aeron.internal.idle.DriverIdleStrategy;
-import io.venation.aeron.internal.idle.DriverTurns;
-import io.venation.aeron.internal.idle.LineLoad;
-import io.venation.aeron.internal.idle.SocketWait;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.aeron.internal.repair.ZeroTail;
 import io.venation.aeron.internal.socket.RawSocketOption;
@@ -30,7 +26,6 @@ import io.venation.security.internal.DatagramKeys;
 import io.venation.security.internal.DatagramLayout;
 import io.venation.security.internal.DatagramPeer;
 import io.venation.transfer.Turns;
-import io.venation.tuning.Profile;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -81,8 +76,7 @@ final class JoinedDatagramsTest {
         assumeTrue(NativeLibrary.isAvailable());
         System.setProperty(LineOptions.LOOPBACK_PROPERTY, "true");
         final int port = FreePort.find();
-        try (SocketWait wait = new SocketWait();
-                MediaDriver driver = launch(mode, wait);
+        try (MediaDriver driver = launch(mode);
                 Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
                 DatagramChannel sender = DatagramChannel.open()) {
             final Subscription subscription =
@@ -120,7 +114,7 @@ final class JoinedDatagramsTest {
         }
     }
 
-    private MediaDriver launch(final ThreadingMode mode, final SocketWait wait) {
+    private MediaDriver launch(final ThreadingMode mode) {
         final DatagramKeys keys = new DatagramKeys();
         SharedSecret.connect(senderKeys, peer, keys, keys.add(false), new byte[] {1});
         final ReceiveGuard guard = new ReceiveGuard(
@@ -130,14 +124,6 @@ final class JoinedDatagramsTest {
                 new NetworkPaths("", System::nanoTime, () -> {}),
                 System::nanoTime);
         final MediaDriver.Context context = new MediaDriver.Context();
-        if (mode == ThreadingMode.SHARED) {
-            context.sharedIdleStrategy(new DriverIdleStrategy(
-                    guard,
-                    new LineLoad(new DriverTurns(wait), System::nanoTime),
-                    context,
-                    () -> 0,
-                    Profile.Idle.SLEEP));
-        }
         return MediaDriver.launch(context.aeronDirectoryName(
                         folder.resolve("driver").toString())
                 .threadingMode(mode)

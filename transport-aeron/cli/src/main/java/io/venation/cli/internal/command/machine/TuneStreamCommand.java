@@ -119,7 +119,9 @@ public abstract class TuneStreamCommand implements Callable<Integer> {
             choices.put(Key.LOOPBACK_MTU, List.of("12480", "24960", "62400"));
         }
         choices.put(Key.BATCH, List.of("4", "8", "16"));
-        choices.put(Key.IDLE, List.of("backoff", "sleep", "yield", "spin"));
+        final boolean maySpin = Runtime.getRuntime().availableProcessors() > 2; // a dedicated driver takes two cores
+        choices.put(
+                Key.IDLE, maySpin ? List.of("backoff", "sleep", "yield", "spin") : List.of("backoff", "sleep", "yield"));
         choices.put(Key.THREADS, List.of("shared", "shared-network", "dedicated"));
         try {
             return new ProfileSearch(
