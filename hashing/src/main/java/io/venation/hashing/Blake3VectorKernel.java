@@ -9,13 +9,18 @@ import static io.venation.hashing.Blake3ScalarKernel.PARENT;
 import static io.venation.hashing.Blake3ScalarKernel.ROOT;
 import static io.venation.hashing.Blake3ScalarKernel.VALUE_LENGTH;
 import static io.venation.hashing.Memory.ALL;
+import static io.venation.hashing.Memory.CHAR;
+import static io.venation.hashing.Memory.LONG;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static jdk.incubator.vector.VectorOperators.LSHL;
+import static jdk.incubator.vector.VectorOperators.LSHR;
 import static jdk.incubator.vector.VectorOperators.ROR;
 import static jdk.incubator.vector.VectorOperators.XOR;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import jdk.incubator.vector.IntVector;
+import jdk.incubator.vector.LongVector;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
@@ -37,6 +42,8 @@ import jdk.incubator.vector.VectorSpecies;
  */
 final class Blake3VectorKernel {
     private static final VectorSpecies<Integer> SPECIES = IntVector.SPECIES_PREFERRED;
+    private static final VectorSpecies<Long> LONGS = LongVector.SPECIES_PREFERRED;
+    private static final long LOW_WORD = 0xFFFFFFFFL;
 
     /** Compressions per pass: 16, 8 or 4. */
     static final int LANES = SPECIES.length();
@@ -48,6 +55,7 @@ final class Blake3VectorKernel {
     private static final int WORDS_PER_BLOCK = BLOCK_LENGTH / Integer.BYTES;
     private static final int WORDS_PER_VALUE = VALUE_LENGTH / Integer.BYTES;
     private static final int ROUNDS = 7;
+    private static final int ROUND_PAIRS = R96PairVectorKernel.STEP_INDICES / ROUNDS;
 
     /** Below this number of lanes, the scalar kernel is used. A vector pass takes about as long as two scalar ones. */
     private static final int LANES_WORTH_A_PASS = 2;
@@ -87,6 +95,12 @@ final class Blake3VectorKernel {
     private final long rows = counters + 2L * VECTOR_LENGTH;
     private final long[] sources = new long[LANES];
     private final long[] targets = new long[LANES];
+    private final R96PairVectorKernel pairs;
+
+    /** Creates a kernel whose compressions also do the steps of the current job of {@code pairs}, if it has one. */
+    Blake3VectorKernel(final R96PairVectorKernel pairs) {
+        this.pairs = pairs;
+    }
 
     private static char[] order() {
         final char[] order = new char[ROUNDS * WORDS_PER_BLOCK];
@@ -365,14 +379,13 @@ final class Blake3VectorKernel {
 
     /** Hashes one chunk per lane. {@link #sources} contains the addresses of the chunks. */
     private void chunkPass(final int flags, final long target) {
-        transpose(0);
-        compress(keys, words, flags | CHUNK_START, state);
-        for (int offset = BLOCK_LENGTH; offset < CHUNK_LENGTH - BLOCK_LENGTH; offset += BLOCK_LENGTH) {
+        for (int offset = 0; offset < CHUNK_LENGTH; offset += BLOCK_LENGTH) {
+            final boolean isFirst = offset == 0;
+            final boolean isLast = offset == CHUNK_LENGTH - BLOCK_LENGTH;
+            final int blockFlags = flags | (isFirst ? CHUNK_START : 0) | (isLast ? CHUNK_END : 0);
             transpose(offset);
-            compress(state, words, flags, state);
+            compress(isFirst ? keys : state, words, blockFlags, isLast ? target : state);
         }
-        transpose(CHUNK_LENGTH - BLOCK_LENGTH);
-        compress(state, words, flags | CHUNK_END, target);
     }
 
     private void broadcastKeys(final long keyWords) {
@@ -404,9 +417,15 @@ final class Blake3VectorKernel {
 
     /**
      * Transposes one block of every lane with log2(LANES) perfect shuffles. Two shuffles are done at a time, while the
-     * vectors are in registers. With fewer than 16 lanes, a block has 16 / LANES columns of vectors.
+     * vectors are in registers. With 4 lanes, a block has 4 columns of vectors. 8 lanes use no shuffle, because AVX2 has
+     * none that takes two vectors.
      */
     private void transpose(final int offset) {
+        if (LANES == 8) {
+            gatherLongs(offset);
+            splitLongs(words);
+            return;
+        }
         for (int column = 0; column < WORDS_PER_BLOCK / LANES; column++) {
             final int columnOffset = offset + column * VECTOR_LENGTH;
             final long target = words + (long) column * LANES * VECTOR_LENGTH;
@@ -430,17 +449,47 @@ final class Blake3VectorKernel {
                             row + 3L * quarter * VECTOR_LENGTH,
                             target + 4L * i * VECTOR_LENGTH);
                 }
-            } else if (LANES == 8) {
-                for (int i = 0; i < LANES / 2; i++) {
-                    final IntVector a = IntVector.fromMemorySegment(
-                            SPECIES, ALL, halfTransposed + (long) i * VECTOR_LENGTH, LITTLE_ENDIAN);
-                    final IntVector b = IntVector.fromMemorySegment(
-                            SPECIES, ALL, halfTransposed + (long) (i + LANES / 2) * VECTOR_LENGTH, LITTLE_ENDIAN);
-                    ZIP_LOW.selectFrom(a, b).intoMemorySegment(ALL, target + 2L * i * VECTOR_LENGTH, LITTLE_ENDIAN);
-                    ZIP_HIGH.selectFrom(a, b)
-                            .intoMemorySegment(ALL, target + (2L * i + 1) * VECTOR_LENGTH, LITTLE_ENDIAN);
-                }
             }
+        }
+    }
+
+    /** Copies each 8 bytes of the blocks into two vectors: one for the even lanes, and one for the odd lanes. */
+    private void gatherLongs(final int offset) {
+        final long[] sources = this.sources;
+        final long words = this.words;
+        for (int lane = 0; lane < LANES; lane += 2) {
+            final long even = Memory.unchecked(sources[lane] + offset);
+            final long odd = Memory.unchecked(sources[lane + 1] + offset);
+            final long to = Memory.unchecked(words + (long) lane * Integer.BYTES);
+            ALL.set(LONG, to + 0 * VECTOR_LENGTH, ALL.get(LONG, even + 0 * Long.BYTES));
+            ALL.set(LONG, to + 1 * VECTOR_LENGTH, ALL.get(LONG, odd + 0 * Long.BYTES));
+            ALL.set(LONG, to + 2 * VECTOR_LENGTH, ALL.get(LONG, even + 1 * Long.BYTES));
+            ALL.set(LONG, to + 3 * VECTOR_LENGTH, ALL.get(LONG, odd + 1 * Long.BYTES));
+            ALL.set(LONG, to + 4 * VECTOR_LENGTH, ALL.get(LONG, even + 2 * Long.BYTES));
+            ALL.set(LONG, to + 5 * VECTOR_LENGTH, ALL.get(LONG, odd + 2 * Long.BYTES));
+            ALL.set(LONG, to + 6 * VECTOR_LENGTH, ALL.get(LONG, even + 3 * Long.BYTES));
+            ALL.set(LONG, to + 7 * VECTOR_LENGTH, ALL.get(LONG, odd + 3 * Long.BYTES));
+            ALL.set(LONG, to + 8 * VECTOR_LENGTH, ALL.get(LONG, even + 4 * Long.BYTES));
+            ALL.set(LONG, to + 9 * VECTOR_LENGTH, ALL.get(LONG, odd + 4 * Long.BYTES));
+            ALL.set(LONG, to + 10 * VECTOR_LENGTH, ALL.get(LONG, even + 5 * Long.BYTES));
+            ALL.set(LONG, to + 11 * VECTOR_LENGTH, ALL.get(LONG, odd + 5 * Long.BYTES));
+            ALL.set(LONG, to + 12 * VECTOR_LENGTH, ALL.get(LONG, even + 6 * Long.BYTES));
+            ALL.set(LONG, to + 13 * VECTOR_LENGTH, ALL.get(LONG, odd + 6 * Long.BYTES));
+            ALL.set(LONG, to + 14 * VECTOR_LENGTH, ALL.get(LONG, even + 7 * Long.BYTES));
+            ALL.set(LONG, to + 15 * VECTOR_LENGTH, ALL.get(LONG, odd + 7 * Long.BYTES));
+        }
+    }
+
+    /** Turns each such pair of vectors into one of the low words and one of the high words. */
+    private static void splitLongs(final long block) {
+        for (int i = 0; i < WORDS_PER_BLOCK * VECTOR_LENGTH; i += 2 * VECTOR_LENGTH) {
+            final long pair = Memory.unchecked(block + i);
+            final LongVector even = LongVector.fromMemorySegment(LONGS, ALL, pair, LITTLE_ENDIAN);
+            final LongVector odd = LongVector.fromMemorySegment(LONGS, ALL, pair + VECTOR_LENGTH, LITTLE_ENDIAN);
+            even.and(LOW_WORD).or(odd.lanewise(LSHL, Integer.SIZE)).intoMemorySegment(ALL, pair, LITTLE_ENDIAN);
+            odd.and(~LOW_WORD)
+                    .or(even.lanewise(LSHR, Integer.SIZE))
+                    .intoMemorySegment(ALL, pair + VECTOR_LENGTH, LITTLE_ENDIAN);
         }
     }
 
@@ -461,8 +510,16 @@ final class Blake3VectorKernel {
         ZIP_HIGH.selectFrom(acHigh, bdHigh).intoMemorySegment(ALL, target + 3L * VECTOR_LENGTH, LITTLE_ENDIAN);
     }
 
-    /** Computes one compression of a full block per lane. {@code output} may equal {@code chainingValues}. */
+    /**
+     * Computes one compression of a full block per lane. {@code output} may equal {@code chainingValues}.
+     *
+     * <p>The rounds leave the scalar ports idle, so they also count one step of {@link #pairs}. That loop is not in a
+     * method, because the compiler would not inline it here, and a call spills the whole state.
+     */
     private void compress(final long chainingValues, final long words, final int flags, final long output) {
+        final boolean hasPairs = VectorFrameKernels.COUNTS_PAIRS && pairs.nextStep();
+        final long table = Memory.unchecked(pairs.table);
+        long indices = pairs.indices;
         IntVector v0 = IntVector.fromMemorySegment(SPECIES, ALL, chainingValues + 0L * VECTOR_LENGTH, LITTLE_ENDIAN);
         IntVector v1 = IntVector.fromMemorySegment(SPECIES, ALL, chainingValues + 1L * VECTOR_LENGTH, LITTLE_ENDIAN);
         IntVector v2 = IntVector.fromMemorySegment(SPECIES, ALL, chainingValues + 2L * VECTOR_LENGTH, LITTLE_ENDIAN);
@@ -480,70 +537,77 @@ final class Blake3VectorKernel {
         IntVector v14 = IntVector.broadcast(SPECIES, BLOCK_LENGTH);
         IntVector v15 = IntVector.broadcast(SPECIES, flags);
         for (int order = 0; order < ROUNDS * WORDS_PER_BLOCK; order += WORDS_PER_BLOCK) {
-            v0 = v0.add(v4).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 0], LITTLE_ENDIAN));
+            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 0], LITTLE_ENDIAN)).add(v4);
             v12 = v12.lanewise(XOR, v0).lanewise(ROR, 16);
             v8 = v8.add(v12);
             v4 = v4.lanewise(XOR, v8).lanewise(ROR, 12);
-            v0 = v0.add(v4).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 1], LITTLE_ENDIAN));
+            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 1], LITTLE_ENDIAN)).add(v4);
             v12 = v12.lanewise(XOR, v0).lanewise(ROR, 8);
             v8 = v8.add(v12);
             v4 = v4.lanewise(XOR, v8).lanewise(ROR, 7);
-            v1 = v1.add(v5).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 2], LITTLE_ENDIAN));
+            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 2], LITTLE_ENDIAN)).add(v5);
             v13 = v13.lanewise(XOR, v1).lanewise(ROR, 16);
             v9 = v9.add(v13);
             v5 = v5.lanewise(XOR, v9).lanewise(ROR, 12);
-            v1 = v1.add(v5).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 3], LITTLE_ENDIAN));
+            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 3], LITTLE_ENDIAN)).add(v5);
             v13 = v13.lanewise(XOR, v1).lanewise(ROR, 8);
             v9 = v9.add(v13);
             v5 = v5.lanewise(XOR, v9).lanewise(ROR, 7);
-            v2 = v2.add(v6).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 4], LITTLE_ENDIAN));
+            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 4], LITTLE_ENDIAN)).add(v6);
             v14 = v14.lanewise(XOR, v2).lanewise(ROR, 16);
             v10 = v10.add(v14);
             v6 = v6.lanewise(XOR, v10).lanewise(ROR, 12);
-            v2 = v2.add(v6).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 5], LITTLE_ENDIAN));
+            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 5], LITTLE_ENDIAN)).add(v6);
             v14 = v14.lanewise(XOR, v2).lanewise(ROR, 8);
             v10 = v10.add(v14);
             v6 = v6.lanewise(XOR, v10).lanewise(ROR, 7);
-            v3 = v3.add(v7).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 6], LITTLE_ENDIAN));
+            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 6], LITTLE_ENDIAN)).add(v7);
             v15 = v15.lanewise(XOR, v3).lanewise(ROR, 16);
             v11 = v11.add(v15);
             v7 = v7.lanewise(XOR, v11).lanewise(ROR, 12);
-            v3 = v3.add(v7).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 7], LITTLE_ENDIAN));
+            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 7], LITTLE_ENDIAN)).add(v7);
             v15 = v15.lanewise(XOR, v3).lanewise(ROR, 8);
             v11 = v11.add(v15);
             v7 = v7.lanewise(XOR, v11).lanewise(ROR, 7);
-            v0 = v0.add(v5).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 8], LITTLE_ENDIAN));
+            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 8], LITTLE_ENDIAN)).add(v5);
             v15 = v15.lanewise(XOR, v0).lanewise(ROR, 16);
             v10 = v10.add(v15);
             v5 = v5.lanewise(XOR, v10).lanewise(ROR, 12);
-            v0 = v0.add(v5).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 9], LITTLE_ENDIAN));
+            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 9], LITTLE_ENDIAN)).add(v5);
             v15 = v15.lanewise(XOR, v0).lanewise(ROR, 8);
             v10 = v10.add(v15);
             v5 = v5.lanewise(XOR, v10).lanewise(ROR, 7);
-            v1 = v1.add(v6).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 10], LITTLE_ENDIAN));
+            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 10], LITTLE_ENDIAN)).add(v6);
             v12 = v12.lanewise(XOR, v1).lanewise(ROR, 16);
             v11 = v11.add(v12);
             v6 = v6.lanewise(XOR, v11).lanewise(ROR, 12);
-            v1 = v1.add(v6).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 11], LITTLE_ENDIAN));
+            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 11], LITTLE_ENDIAN)).add(v6);
             v12 = v12.lanewise(XOR, v1).lanewise(ROR, 8);
             v11 = v11.add(v12);
             v6 = v6.lanewise(XOR, v11).lanewise(ROR, 7);
-            v2 = v2.add(v7).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 12], LITTLE_ENDIAN));
+            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 12], LITTLE_ENDIAN)).add(v7);
             v13 = v13.lanewise(XOR, v2).lanewise(ROR, 16);
             v8 = v8.add(v13);
             v7 = v7.lanewise(XOR, v8).lanewise(ROR, 12);
-            v2 = v2.add(v7).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 13], LITTLE_ENDIAN));
+            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 13], LITTLE_ENDIAN)).add(v7);
             v13 = v13.lanewise(XOR, v2).lanewise(ROR, 8);
             v8 = v8.add(v13);
             v7 = v7.lanewise(XOR, v8).lanewise(ROR, 7);
-            v3 = v3.add(v4).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 14], LITTLE_ENDIAN));
+            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 14], LITTLE_ENDIAN)).add(v4);
             v14 = v14.lanewise(XOR, v3).lanewise(ROR, 16);
             v9 = v9.add(v14);
             v4 = v4.lanewise(XOR, v9).lanewise(ROR, 12);
-            v3 = v3.add(v4).add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 15], LITTLE_ENDIAN));
+            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 15], LITTLE_ENDIAN)).add(v4);
             v14 = v14.lanewise(XOR, v3).lanewise(ROR, 8);
             v9 = v9.add(v14);
             v4 = v4.lanewise(XOR, v9).lanewise(ROR, 7);
+            if (hasPairs) {
+                for (int i = 0; i < ROUND_PAIRS; i++) {
+                    final long counter = table + 2L * ALL.get(CHAR, Memory.unchecked(indices) + 2L * i);
+                    ALL.set(CHAR, counter, (char) (ALL.get(CHAR, counter) + 1));
+                }
+                indices += 2L * ROUND_PAIRS;
+            }
         }
         v0.lanewise(XOR, v8).intoMemorySegment(ALL, output + 0L * VECTOR_LENGTH, LITTLE_ENDIAN);
         v1.lanewise(XOR, v9).intoMemorySegment(ALL, output + 1L * VECTOR_LENGTH, LITTLE_ENDIAN);

@@ -4,18 +4,23 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
+import java.util.stream.IntStream;
 
 /**
  * Implements {@link FrameKernels} on the Java Vector API, at the preferred vector width of the CPU: 512, 256 or 128
  * bits.
  *
  * <p>Scalar kernels are used where they are faster: for a SHA-3 pass with fewer than {@link #LANES_WORTH_A_PASS}
- * messages, and for R96 at 128 bits on x86 without AVX-512, because a population count takes a dozen instructions
- * there.
+ * messages, and for the histograms of short payloads. On x86 without AVX-512, a population count takes a dozen
+ * instructions. So mod96 counts pairs there, and at 128 bits the other rules use the scalar kernel.
  */
 final class VectorFrameKernels implements FrameKernels {
     /** Number of frames whose histograms are hashed in one call. */
     private static final int BATCH = Blake3VectorKernel.PADDED_LIMIT;
+
+    /** The payload lengths of a batch of whole frames. */
+    private static final int[] WHOLE =
+            IntStream.generate(() -> FRAME_LENGTH).limit(BATCH).toArray();
 
     /** From this number of messages on, a vector pass is at least as fast as hashing them one after the other. */
     private static final int LANES_WORTH_A_PASS = Sha3VectorKernel.LANES == 2 ? 2 : 3;
@@ -32,7 +37,11 @@ final class VectorFrameKernels implements FrameKernels {
 
     private static final boolean VECTOR_R96 = AVX < 0 || AVX >= AVX512 || bits() > 128;
 
-    private final Blake3VectorKernel blake3 = new Blake3VectorKernel();
+    /** Whether mod96 uses {@link R96PairVectorKernel}. */
+    static final boolean COUNTS_PAIRS = AVX == AVX2;
+
+    private final R96PairVectorKernel pairs = new R96PairVectorKernel();
+    private final Blake3VectorKernel blake3 = new Blake3VectorKernel(pairs);
     private final Sha3VectorKernel sha3 = new Sha3VectorKernel();
     private final R96VectorKernel r96 = new R96VectorKernel();
     private final R96ScalarKernel scalarR96 = new R96ScalarKernel();
@@ -161,14 +170,22 @@ final class VectorFrameKernels implements FrameKernels {
     @Override
     public void r96Histograms(
             final R96Rule rule, final long source, final long stride, final int count, final long histograms) {
-        for (int i = 0; i < count; i++) {
-            r96Histogram(rule, source + i * stride, FRAME_LENGTH, histograms + (long) i * HISTOGRAM_LENGTH);
+        try {
+            for (int i = 0; i < count; i++) {
+                startHistogram(rule, source + i * stride, FRAME_LENGTH, histograms + (long) i * HISTOGRAM_LENGTH);
+                pairs.finish();
+            }
+        } finally {
+            pairs.dropUnfinished();
         }
         Reference.reachabilityFence(this);
     }
 
-    private void r96Histogram(final R96Rule rule, final long frame, final int payloadLength, final long histogram) {
-        if (VECTOR_R96 && payloadLength > SCALAR_R96_LIMIT) {
+    /** Computes a histogram, or adds it to the job of {@link #pairs}, which BLAKE3 advances and the caller must finish. */
+    private void startHistogram(final R96Rule rule, final long frame, final int payloadLength, final long histogram) {
+        if (COUNTS_PAIRS && rule == R96Rule.MOD96 && payloadLength > SCALAR_R96_LIMIT) {
+            pairs.add(frame, payloadLength, histogram);
+        } else if (VECTOR_R96 && payloadLength > SCALAR_R96_LIMIT) {
             r96.histogram(rule, frame, histogram);
         } else {
             scalarR96.histogram(rule, frame, payloadLength, histogram);
@@ -190,14 +207,17 @@ final class VectorFrameKernels implements FrameKernels {
             final int frameCount = Math.min(BATCH, count - i);
             final long first = source + i * stride;
             final long digest = digests + i * digestStride;
-            digests(digestAlgorithm, first, stride, frameCount, digest, digestStride);
-            r96Histograms(rule, first, stride, frameCount, histograms);
-            sha3(
-                    histograms,
-                    HISTOGRAM_LENGTH,
-                    HISTOGRAM_LENGTH,
+            final long r96Digest = r96Digests + i * r96DigestStride;
+            identifyPadded(
+                    rule,
+                    digestAlgorithm,
+                    first,
+                    stride,
                     frameCount,
-                    r96Digests + i * r96DigestStride,
+                    WHOLE,
+                    digest,
+                    digestStride,
+                    r96Digest,
                     r96DigestStride);
         }
     }
@@ -218,13 +238,19 @@ final class VectorFrameKernels implements FrameKernels {
             final int frameCount = Math.min(BATCH, count - i);
             final long first = source + i * stride;
             final long digest = digests + i * digestStride;
-            switch (digestAlgorithm) {
-                case BLAKE3 ->
-                    blake3.paddedFrames(first, stride, frameCount, payloadLengths, i, iv, digest, digestStride);
-                case SHA3_256 -> sha3(first, stride, FRAME_LENGTH, frameCount, digest, digestStride);
-            }
-            for (int j = 0; j < frameCount; j++) {
-                r96Histogram(rule, first + j * stride, payloadLengths[i + j], histograms + (long) j * HISTOGRAM_LENGTH);
+            try {
+                for (int j = 0; j < frameCount; j++) {
+                    final long histogram = histograms + (long) j * HISTOGRAM_LENGTH;
+                    startHistogram(rule, first + j * stride, payloadLengths[i + j], histogram);
+                }
+                switch (digestAlgorithm) {
+                    case BLAKE3 ->
+                        blake3.paddedFrames(first, stride, frameCount, payloadLengths, i, iv, digest, digestStride);
+                    case SHA3_256 -> sha3(first, stride, FRAME_LENGTH, frameCount, digest, digestStride);
+                }
+                pairs.finish();
+            } finally {
+                pairs.dropUnfinished();
             }
             sha3(
                     histograms,

@@ -119,6 +119,21 @@ abstract class FrameKernelsTest {
         }
     }
 
+    /** Kernels that count pairs in 16 bits pass 65,535 here: 16 frames repeat one pair of bytes. */
+    @Test
+    void shouldIdentifyBatchesThatRepeatOnePair() {
+        final int[] lengths = new int[16];
+        Arrays.fill(lengths, FRAME_LENGTH);
+        for (final int distance : new int[] {1, 32}) {
+            final byte[] frame = new byte[FRAME_LENGTH];
+            for (int i = 0; i < frame.length; i++) {
+                frame[i] = (byte) (i / distance % 2 == 0 ? 7 : 95);
+            }
+            assertPaddedLikeWhole(
+                    R96Rule.MOD96, DigestAlgorithm.BLAKE3, bytes(frame).address(), 0, lengths);
+        }
+    }
+
     private void assertPaddedLikeWhole(
             final R96Rule rule,
             final DigestAlgorithm algorithm,
