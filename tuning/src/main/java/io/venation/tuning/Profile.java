@@ -59,7 +59,7 @@ public final class Profile {
         }
     }
 
-    /** Tells how the media driver waits for datagrams of this machine. */
+    /** Tells how the media driver waits if it gets no signal. With the first two, a driver with one thread usually gets signals. */
     public enum Idle {
         /** Spins, then yields, then sleeps for up to 100 µs. */
         BACKOFF,

@@ -96,7 +96,7 @@ public final class EmbeddedDriver implements AutoCloseable {
         final Profile profile = Profile.current();
         return launch(new DriverSettings(
                 nodes == null ? ThreadingMode.valueOf(profile.threads().name()) : ThreadingMode.SHARED,
-                profile.idle(),
+                nodes == null ? profile.idle() : Profile.Idle.SLEEP,
                 EmbeddedDriver::logError,
                 ReceiveLimits.ofProperties(),
                 options,

@@ -1,2 +1,2 @@
-/** Decides how the driver's threads wait: for a datagram under a light load, and for a fixed time under a heavy one. */
+/** Lets the thread that has work run the driver, and decides how all threads around a driver wait. */
 package io.venation.aeron.internal.idle;
