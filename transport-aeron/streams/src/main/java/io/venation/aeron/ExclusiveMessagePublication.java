@@ -135,22 +135,22 @@ public final class ExclusiveMessagePublication implements MessagePublisher, Auto
 
     /** Returns true after {@link #close()}, or if Aeron has closed the stream. */
     public boolean isClosed() {
-        return isClosing || outlet.publication.isClosed();
+        return isClosing || outlet.isClosed();
     }
 
     /** Returns the caller's URI with the parameters that the profile has added. */
     public String channel() {
-        return outlet.publication.channel();
+        return outlet.channel();
     }
 
     /** Returns Aeron's stream id. */
     public int streamId() {
-        return outlet.publication.streamId();
+        return outlet.streamId;
     }
 
     /** Returns the id of this publication's Aeron session, which handlers find in the header. */
     public int sessionId() {
-        return outlet.publication.sessionId();
+        return outlet.sessionId();
     }
 
     /** Returns the live counters of the frames. */

@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
@@ -42,6 +44,11 @@ public final class FrameSubscription implements AutoCloseable {
 
     /** Frees the memory of the messages above this stream. */
     Runnable onRelease = () -> {};
+    /** Returns up to which position a session had data, if its publisher has told that on another way; otherwise 0. */
+    IntToLongFunction knownEnds = _ -> 0;
+
+    /** Null until the application sets one. */
+    private volatile PublisherHandler publishers;
 
     /** The sequence after the last frame of each image that has ended. Its publisher can return in a new image. */
     private final SequencedMap<Long, Long> formerEnds = new LinkedHashMap<>();
@@ -67,6 +74,8 @@ public final class FrameSubscription implements AutoCloseable {
     private int roundRobinIndex;
     /** Whether the last poll has passed a frame or the padding of a term, even if it has delivered nothing. */
     private boolean hasAdvanced;
+    /** Whether a poll has reported a publisher since the start of the last wait. */
+    private boolean hasTold;
 
     private final OwnerThread owner = new OwnerThread();
 
@@ -116,7 +125,7 @@ public final class FrameSubscription implements AutoCloseable {
      * @param handler as in {@link #poll(FrameHandler, int)}.
      * @param limit   messages, ≥ 1.
      * @param timeout of the sleep.
-     * @return the number of messages delivered or rejected; 0 if the time is over, or the subscription {@linkplain #isClosed() is closed}.
+     * @return the number of messages delivered or rejected; 0 if the time is over, a publisher was reported, or the subscription {@linkplain #isClosed() is closed}.
      * @throws InterruptedException if the thread is interrupted.
      */
     public int poll(final FrameHandler handler, final int limit, final Duration timeout) throws InterruptedException {
@@ -132,12 +141,13 @@ public final class FrameSubscription implements AutoCloseable {
         }
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
         final long startNs = System.nanoTime();
+        hasTold = false;
         turns.beginWait();
         try {
             while (!Thread.interrupted()) {
                 final int count = poll.getAsInt();
                 final long waitedNs = count > 0 ? 0 : System.nanoTime() - startNs;
-                if (count > 0 || waitedNs >= timeoutNs || isClosed()) {
+                if (count > 0 || hasTold || waitedNs >= timeoutNs || isClosed()) {
                     return count;
                 }
                 if (!hasAdvanced) {
@@ -216,7 +226,20 @@ public final class FrameSubscription implements AutoCloseable {
         return count;
     }
 
+    private void announce(final FrameImage image) {
+        if (!image.isAnnounced && publishers != null) {
+            image.isAnnounced = true;
+            tell(image, true);
+        }
+    }
+
+    private void tell(final FrameImage image, final boolean isConnected) {
+        hasTold = true;
+        publishers.onPublisher(image.sessionId(), isConnected);
+    }
+
     private int pollImage(final Poller poller, final FrameImage image, final int limit) {
+        announce(image);
         final long before = image.deliveredPosition();
         int count = 0;
         try {
@@ -233,6 +256,7 @@ public final class FrameSubscription implements AutoCloseable {
         int index = 0;
         while (index < leaving.size() && count < limit && !calls.isClosed()) {
             final FrameImage image = leaving.get(index);
+            announce(image);
             final int polled = image.isDrained() ? 0 : pollImage(poller, image, limit - count);
             if (image.isDrained()) {
                 leaving.remove(index);
@@ -240,6 +264,9 @@ public final class FrameSubscription implements AutoCloseable {
                     count += poller.end(image, rejects);
                 } finally {
                     image.close();
+                    if (image.isAnnounced && !calls.isClosed()) {
+                        tell(image, false);
+                    }
                 }
             } else if (polled == 0) {
                 index++; // it can be waiting for a later session
@@ -277,7 +304,7 @@ public final class FrameSubscription implements AutoCloseable {
         leaving.addAll(gone); // first, so that other threads find each image
         images = current.toArray(FrameImage[]::new);
         for (final FrameImage image : gone) {
-            if (!image.findHole(client)) { // otherwise the loss would be reported twice
+            if (!image.findHole(client, knownEnds.applyAsLong(image.sessionId()))) { // otherwise the loss would be reported twice
                 formerEnds.putLast(image.publisherKey(), image.endSequence());
             }
         }
@@ -290,6 +317,15 @@ public final class FrameSubscription implements AutoCloseable {
                 image.resume(end);
             }
         }
+    }
+
+    /**
+     * Sets the handler that learns when a publisher comes or goes. Its calls end a poll with a timeout, but do not count in the result.
+     *
+     * @param publisherHandler the next poll also tells it about the publishers that are there already.
+     */
+    public void onPublisher(final PublisherHandler publisherHandler) {
+        publishers = Objects.requireNonNull(publisherHandler, "handler");
     }
 
     /**

@@ -54,12 +54,15 @@ public final class LatticePlane implements AutoCloseable {
 
     private final PlaneContext context;
     private final EmbeddedDriver driver;
-    private final Aeron aeron;
+    final Aeron aeron;
     final PlaneClient client;
     private final List<FramePublication> publications = new CopyOnWriteArrayList<>();
     private final List<FrameSubscription> subscriptions = new CopyOnWriteArrayList<>();
     private final List<MessageOutlet> outlets = new CopyOnWriteArrayList<>();
     final ClosedStreams closedStreams;
+    /** Run in each duty cycle. */
+    final List<Runnable> duties = new CopyOnWriteArrayList<>();
+
     private final SendingThread sending;
     private final MessageTotals messageTotals = new MessageTotals();
     private final Metrics metrics;
@@ -170,6 +173,7 @@ public final class LatticePlane implements AutoCloseable {
         }
         try {
             closedStreams.doWork();
+            duties.forEach(Runnable::run);
             return sending.doWork() + (ownsClient() ? AeronClients.invoke(aeron) : 0);
         } finally {
             client.gate.leave();
@@ -254,15 +258,32 @@ public final class LatticePlane implements AutoCloseable {
 
     private <T extends AutoCloseable> T publishMessages(
             final String channel, final int streamId, final Function<MessageOutlet, T> opener) {
-        outlets.removeIf(old -> old.publication.isClosed());
-        return publish(channel, streamId, (publication, counters) -> {
-            final MessageOutlet outlet =
-                    new MessageOutlet(publication, counters, messageTotals, context, aeron, client, closedStreams);
-            final T opened = opener.apply(outlet);
-            outlet.owner = opened;
-            outlets.add(outlet);
-            return opened;
-        });
+        return publish(
+                channel, streamId, (publication, counters) -> adopt(new SingleOutlet(this, publication, counters), opener));
+    }
+
+    /** Opens a publication on an outlet that has its own streams. */
+    synchronized MessagePublication publishMessages(final SharedOutlet shared) {
+        requireUsable(shared.channel());
+        return adopt(shared, outlet -> new MessagePublication(outlet, sealer(), sending));
+    }
+
+    private <T extends AutoCloseable> T adopt(final MessageOutlet outlet, final Function<MessageOutlet, T> opener) {
+        outlets.removeIf(MessageOutlet::isClosed);
+        outlet.totals = messageTotals.ofPublication(outlet.streamId, outlet::isClosed);
+        final T opened = opener.apply(outlet);
+        outlet.owner = opened;
+        outlets.add(outlet);
+        return opened;
+    }
+
+    /** Opens one stream of a shared outlet. */
+    ExclusivePublication addAeronPublication(final String channel, final int streamId) {
+        return client.call(() -> openAeronPublication(channel, streamId));
+    }
+
+    private ExclusivePublication openAeronPublication(final String channel, final int streamId) {
+        return ChannelKeys.addPublication(aeron, ChannelProfile.publicationChannel(channel, context), streamId);
     }
 
     private <T> T publish(
@@ -277,8 +298,7 @@ public final class LatticePlane implements AutoCloseable {
             final String channel,
             final int streamId,
             final BiFunction<ExclusivePublication, PublicationCounters, T> opener) {
-        final ExclusivePublication publication =
-                ChannelKeys.addPublication(aeron, ChannelProfile.publicationChannel(channel, context), streamId);
+        final ExclusivePublication publication = openAeronPublication(channel, streamId);
         try {
             final String stream =
                     "stream " + streamId + " session " + publication.sessionId() + " " + publication.channel();
@@ -330,12 +350,13 @@ public final class LatticePlane implements AutoCloseable {
      * @throws IllegalArgumentException as in {@link #addSubscription}.
      */
     public MessageSubscription addMessageSubscription(final String channel, final int streamId) {
-        return addMessageSubscription(
-                channel,
-                streamId,
-                (sessionId, loss) -> context.errorHandler()
-                        .onError(new IllegalStateException(
-                                "streamId=" + streamId + " sessionId=" + sessionId + ": " + loss.sentence())));
+        return addMessageSubscription(channel, streamId, reportLosses(streamId));
+    }
+
+    MessageLossHandler reportLosses(final int streamId) {
+        return (sessionId, loss) -> context.errorHandler()
+                .onError(new IllegalStateException(
+                        "streamId=" + streamId + " sessionId=" + sessionId + ": " + loss.sentence()));
     }
 
     /**
@@ -568,7 +589,7 @@ public final class LatticePlane implements AutoCloseable {
 
     private boolean isPublishing() {
         return publications.stream().anyMatch(stream -> stream.calls.isBusyElsewhere())
-                || outlets.stream().anyMatch(outlet -> !outlet.publication.isClosed());
+                || outlets.stream().anyMatch(outlet -> !outlet.isClosed());
     }
 
     /** The senders of UDP streams learn how far they were read only if the driver sees the subscriptions close. */

@@ -17,86 +17,77 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Contains the Aeron stream of a publication of messages. It offers each frame without its zeroes, as one message of Aeron. */
-final class MessageOutlet implements FrameOutlet {
+/** Passes the frames of a publication of messages to Aeron. It offers each frame without its zeroes, as one message of Aeron. */
+abstract sealed class MessageOutlet implements FrameOutlet permits SharedOutlet, SingleOutlet {
     private static final long FLUSH_PAUSE_NS = 100_000;
 
-    final ExclusivePublication publication;
+    final int streamId;
     final PublicationCounters counters;
     final PlaneContext context;
     final PlaneClient client;
+    final StreamTurns turns;
+    final Aeron aeron;
     /** Closes the publication that uses this outlet. */
     volatile AutoCloseable owner;
 
-    private final StreamCounters totals;
-    private final StreamTurns turns;
-    private final Aeron aeron;
+    /** Of its stream id in the plane. */
+    StreamCounters totals;
+
     private final ClosedStreams closedStreams;
-    private final BooleanSupplier isConnected;
-    private final UnsafeBuffer frame = new UnsafeBuffer(0, 0);
+    private final BooleanSupplier isConnected = () -> {
+        final long state = state();
+        return state != Publication.NOT_CONNECTED && state != Publication.CLOSED;
+    };
     private final int[] payloadLengths = new int[MessageEncoder.BATCH_LIMIT];
-    private volatile boolean isAtEnd;
-    /** After the last frame, or 0. */
-    private long endPosition;
 
     MessageOutlet(
-            final ExclusivePublication publication,
-            final PublicationCounters counters,
-            final MessageTotals totals,
-            final PlaneContext context,
-            final Aeron aeron,
-            final PlaneClient client,
-            final ClosedStreams closedStreams) {
-        this.closedStreams = closedStreams;
-        this.publication = publication;
+            final LatticePlane plane, final String channel, final int streamId, final PublicationCounters counters) {
+        this.streamId = streamId;
         this.counters = counters;
-        this.totals = totals.of(publication);
-        this.context = context;
-        this.aeron = aeron;
-        this.client = client;
-        turns = client.turnsOf(publication.channel(), publication.streamId());
-        isConnected = publication::isConnected;
+        closedStreams = plane.closedStreams;
+        context = plane.context();
+        aeron = plane.aeron;
+        client = plane.client;
+        turns = client.turnsOf(channel, streamId);
     }
 
-    @Override
-    public long state() {
-        if (publication.isConnected()) {
-            return isAtEnd ? Publication.MAX_POSITION_EXCEEDED : 0;
-        }
-        return publication.isClosed() ? Publication.CLOSED : Publication.NOT_CONNECTED;
-    }
+    /** Does the work of {@link #append}, without counting. */
+    abstract int send(long address, int count);
+
+    /** Returns a number that changes while the subscribers take data. */
+    abstract long progress();
+
+    /** Returns the only Aeron publication, or throws an {@link IllegalArgumentException}. */
+    abstract ExclusivePublication publication();
+
+    abstract String channel();
+
+    abstract int sessionId();
+
+    abstract boolean isClosed();
+
+    /** Calls {@link #closeStream} for each Aeron publication. */
+    abstract void closeStreams();
 
     @Override
-    public int append(final long address, final int count) {
-        int sent = 0;
+    public final int append(final long address, final int count) {
+        final int sent = send(address, count);
         int messageCount = 0;
-        while (sent < count && send(address + (long) sent * SealedFrameLayout.STRIDE)) {
-            payloadLengths[sent++] = frame.capacity() - SealedFrameLayout.FRAME_OFFSET;
-            messageCount += MessageLayout.count(frame.addressOffset() + SealedFrameLayout.FRAME_OFFSET);
+        for (int i = 0; i < sent; i++) {
+            final long frame = address + (long) i * SealedFrameLayout.STRIDE;
+            payloadLengths[i] = ShortFrames.length(frame) - SealedFrameLayout.FRAME_OFFSET;
+            messageCount += MessageLayout.count(frame + SealedFrameLayout.FRAME_OFFSET);
         }
         if (sent > 0) {
-            turns.onOffer();
             counters.sealed(sent, payloadLengths);
             totals.add(MessageTotals.MESSAGES, messageCount);
         }
         return sent;
     }
 
-    private boolean send(final long address) {
-        frame.wrap(address, ShortFrames.length(address));
-        long result = publication.offer(frame);
-        if (result == Publication.ADMIN_ACTION) {
-            result = publication.offer(frame);
-        }
-        if (result >= 0) {
-            endPosition = result;
-        } else if (result == Publication.BACK_PRESSURED) {
-            counters.backPressure();
-            turns.onBackPressure();
-        } else if (result == Publication.MAX_POSITION_EXCEEDED) {
-            isAtEnd = true;
-        }
-        return result >= 0;
+    static long offer(final ExclusivePublication publication, final UnsafeBuffer frame) {
+        final long result = publication.offer(frame);
+        return result == Publication.ADMIN_ACTION ? publication.offer(frame) : result;
     }
 
     boolean isConnected() {
@@ -108,9 +99,9 @@ final class MessageOutlet implements FrameOutlet {
         AeronClients.withoutInterrupt(() -> {
             long progressNs = System.nanoTime();
             while (hasBacklog.getAsBoolean() && state() == 0) {
-                final long before = publication.position();
+                final long before = progress();
                 send.run();
-                if (publication.position() != before) {
+                if (progress() != before) {
                     progressNs = System.nanoTime();
                 } else if (System.nanoTime() - progressNs >= context.closeTimeoutNs()) {
                     return;
@@ -123,17 +114,23 @@ final class MessageOutlet implements FrameOutlet {
 
     void close() {
         try {
+            closeStreams();
+        } finally {
+            client.run(counters::close);
+        }
+    }
+
+    /** Closes an Aeron publication, and lets the plane watch its data. The position is that after its last frame, or 0. */
+    final void closeStream(final ExclusivePublication publication, final long endPosition) {
+        try {
             closedStreams.add(publication, endPosition);
         } finally {
-            client.run(() -> {
-                publication.close();
-                counters.close();
-            });
+            client.run(publication::close);
         }
     }
 
     IllegalStateException unsent() {
-        return new IllegalStateException("streamId=" + publication.streamId()
+        return new IllegalStateException("streamId=" + streamId
                 + ": closed with unsent messages. A subscriber has left or stopped reading, or a claim is still open");
     }
 }

@@ -29,7 +29,6 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
     private static final int QUEUE_LENGTH = 1 << 19;
 
     private final MessageOutlet outlet;
-    private final ExclusivePublication publication;
     private final PlaneContext context;
     private final SendingThread thread;
     private final PlaneClient client;
@@ -39,7 +38,6 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
     MessagePublication(final MessageOutlet outlet, final FrameSealer sealer, final SendingThread thread) {
         this.outlet = outlet;
         this.thread = thread;
-        publication = outlet.publication;
         context = outlet.context;
         client = outlet.client;
         sender = thread.add(
@@ -82,7 +80,7 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
      */
     public void addDestination(final String destination) {
         client.run(() ->
-                publication.addDestination(new ChannelPolicy(context.isOpen()).destination(channel(), destination)));
+                outlet.publication().addDestination(new ChannelPolicy(context.isOpen()).destination(channel(), destination)));
     }
 
     /**
@@ -91,7 +89,7 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
      * @param destination as it was added.
      */
     public void removeDestination(final String destination) {
-        client.run(() -> publication.removeDestination(destination));
+        client.run(() -> outlet.publication().removeDestination(destination));
     }
 
     /** Returns whether a subscriber is connected. */
@@ -101,7 +99,7 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
 
     /** Returns true after {@link #close()}, after a {@link #failure()}, or if Aeron has closed the stream. */
     public boolean isClosed() {
-        return publication.isClosed() || sender.failure() != null;
+        return outlet.isClosed() || sender.failure() != null;
     }
 
     /** Returns the unexpected error because of which offers return {@link Publication#CLOSED}, or null. */
@@ -111,17 +109,17 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
 
     /** Returns the caller's URI with the parameters that the profile has added. */
     public String channel() {
-        return publication.channel();
+        return outlet.channel();
     }
 
     /** Returns Aeron's stream id. */
     public int streamId() {
-        return publication.streamId();
+        return outlet.streamId;
     }
 
-    /** Returns the id of this publication's Aeron session, which handlers find in the header. */
+    /** Returns the id of this publication's Aeron session, which handlers find in the header; 0 if each receiver has its own. */
     public int sessionId() {
-        return publication.sessionId();
+        return outlet.sessionId();
     }
 
     /** Returns the live counters of the frames. */
@@ -130,7 +128,7 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
     }
 
     ExclusivePublication aeronPublication() {
-        return publication;
+        return outlet.publication();
     }
 
     /**

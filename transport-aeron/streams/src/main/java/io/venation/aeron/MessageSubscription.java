@@ -90,7 +90,7 @@ public final class MessageSubscription implements AutoCloseable {
      * @param handler receives the messages.
      * @param limit   messages, ≥ 1.
      * @param timeout of the sleep.
-     * @return the number of messages delivered; 0 if the time is over, or the subscription {@linkplain #isClosed() is closed}.
+     * @return the number of messages delivered; 0 if the time is over, a publisher was reported, or the subscription {@linkplain #isClosed() is closed}.
      * @throws InterruptedException if the thread is interrupted.
      */
     public int poll(final MessageHandler handler, final int limit, final Duration timeout) throws InterruptedException {
@@ -132,6 +132,15 @@ public final class MessageSubscription implements AutoCloseable {
                 session.decoder.lose(MessageLoss.INCOMPLETE);
             }
         }
+    }
+
+    /**
+     * Sets the handler that learns when a publisher comes or goes. Its calls end a poll with a timeout, but do not count in the result.
+     *
+     * @param publishers the next poll also tells it about the publishers that are there already.
+     */
+    public void onPublisher(final PublisherHandler publishers) {
+        frames.onPublisher(publishers);
     }
 
     /**

@@ -6,12 +6,12 @@ import java.util.regex.Pattern;
 
 /**
  * Allows a node one kind of request. The printed form is {@code send:DIR}, {@code read:STREAM}, {@code store-read},
- * {@code store-write}, {@code member}, {@code operate}, {@code publish:ID}, {@code delete:DIR},
+ * {@code store-write}, {@code member}, {@code operate}, {@code publish:ID}, {@code subscribe:ID}, {@code delete:DIR},
  * {@code owners:DIR} or {@code hard-links:DIR}. A directory with spaces is printed in double quotes.
  *
  * @param kind   of the request.
  * @param object a directory for the kinds with DIR, the name of a stream for {@link Kind#READ} and {@link Kind#PROMOTE}, or {@code *} for all
- *               streams; a stream id for {@link Kind#PUBLISH}, otherwise empty.
+ *               streams; a stream id for {@link Kind#PUBLISH} and {@link Kind#SUBSCRIBE}, otherwise empty.
  */
 public record Permission(Kind kind, String object) {
     /** Kinds of requests. */
@@ -38,7 +38,9 @@ public record Permission(Kind kind, String object) {
         HARD_LINKS("hard-links"),
 
         /** Become the original of the stream with a name, or report that another site has. This stops the writer here. */
-        PROMOTE("promote");
+        PROMOTE("promote"),
+        /** Receive an encrypted stream from an application that listens. */
+        SUBSCRIBE("subscribe");
 
         private final String text;
 
@@ -55,7 +57,7 @@ public record Permission(Kind kind, String object) {
         }
 
         private boolean hasObject() {
-            return hasDirectory() || hasStream() || this == PUBLISH;
+            return hasDirectory() || hasStream() || this == PUBLISH || this == SUBSCRIBE;
         }
 
         private boolean hasStream() {
@@ -91,7 +93,8 @@ public record Permission(Kind kind, String object) {
         return switch (kind) {
             case SEND, DELETE, OWNERS, HARD_LINKS -> directoryDefect(kind, object);
             case READ, PROMOTE -> PermittedStream.defect(object);
-            case PUBLISH -> isStreamId(object) ? null : "must be publish: and a stream id, for example publish:10";
+            case PUBLISH, SUBSCRIBE ->
+                isStreamId(object) ? null : "must be " + kind.text + ": and a stream id, for example " + kind.text("10");
             case STORE_READ, STORE_WRITE, MEMBER, OPERATE -> object.isEmpty() ? null : "must be " + kind.text;
         };
     }
@@ -134,7 +137,7 @@ public record Permission(Kind kind, String object) {
         throw new IllegalArgumentException(
                 text
                         + ": must be send:DIR, read:STREAM, store-read, store-write, member or operate, separated by commas."
-                        + " A failover needs promote:STREAM. An encrypted stream needs publish:ID. Options of send need delete:DIR, owners:DIR or hard-links:DIR");
+                        + " A failover needs promote:STREAM. An encrypted stream needs publish:ID or subscribe:ID. Options of send need delete:DIR, owners:DIR or hard-links:DIR");
     }
 
     /** Without quotes, a space before the name of a permission can be a missing comma. */

@@ -4,7 +4,6 @@ import io.aeron.Image;
 import io.aeron.Subscription;
 import io.venation.aeron.internal.encryption.StreamGates;
 import io.venation.aeron.internal.path.NetworkPath;
-import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.aeron.internal.stream.PlaneClient;
 import io.venation.security.KeyDirectory;
 import io.venation.security.Permission;
@@ -17,6 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -25,17 +26,18 @@ import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
 /**
- * Admits Aeron sessions to the subscriptions of an {@code EncryptedReceiver}, and reports how far they were read. A session gets one
+ * Admits Aeron sessions to the subscriptions of an {@code EncryptedEndpoint}, and reports how far they were read. A session gets one
  * image, because a second one could begin after a gap. Thread-safe.
  */
 public final class InboundSessions implements PeerConnection.Server {
     /** Sessions of one sender, with those that are only remembered. */
-    private static final int SESSION_LIMIT = 1_024;
+    static final int SESSION_LIMIT = 1_024;
 
     private static final long MEMORY_NS = TimeUnit.MINUTES.toNanos(1);
 
     /** A subscription. The type is that of the requests that it accepts. */
-    private record Target(int type, AutoCloseable owner, Subscription subscription, Deliveries deliveries) {}
+    private record Target(
+            int type, AutoCloseable owner, Subscription subscription, Deliveries deliveries, AtomicBoolean hasBegun) {}
 
     /** Knows how far the polls of a subscription have passed a session to the handler. */
     public interface Deliveries {
@@ -46,7 +48,7 @@ public final class InboundSessions implements PeerConnection.Server {
     public record Reader(Subscription subscription, Deliveries deliveries) {}
 
     private final PlaneClient client;
-    private final NetworkPaths paths;
+    private final Consumer<NetworkPath> socket;
     private final ErrorHandler errors;
     private final KeyDirectory keys;
     private final StreamGates gates;
@@ -59,12 +61,12 @@ public final class InboundSessions implements PeerConnection.Server {
 
     public InboundSessions(
             final PlaneClient client,
-            final NetworkPaths paths,
+            final Consumer<NetworkPath> socket,
             final StreamGates gates,
             final KeyDirectory keys,
             final ErrorHandler errors) {
         this.client = client;
-        this.paths = paths;
+        this.socket = socket;
         this.errors = errors;
         this.keys = keys;
         this.gates = gates;
@@ -74,7 +76,7 @@ public final class InboundSessions implements PeerConnection.Server {
     public synchronized <T extends AutoCloseable> T subscribe(
             final int streamId, final int type, final Supplier<T> opener, final Function<T, Reader> readerOf) {
         if (isClosed) {
-            throw new IllegalStateException("the receiver is closed");
+            throw new IllegalStateException("this end of the encrypted streams is closed");
         }
         final Target old = targets.get(streamId);
         if (old == null
@@ -86,7 +88,7 @@ public final class InboundSessions implements PeerConnection.Server {
         try {
             final T opened = opener.get();
             final Reader reader = readerOf.apply(opened);
-            targets.put(streamId, new Target(type, opened, reader.subscription, reader.deliveries));
+            targets.put(streamId, new Target(type, opened, reader.subscription, reader.deliveries, new AtomicBoolean()));
             return opened;
         } catch (final RuntimeException e) {
             targets.remove(streamId);
@@ -96,19 +98,48 @@ public final class InboundSessions implements PeerConnection.Server {
     }
 
     @Override
-    public synchronized void attach(final NetworkPath path) {
-        targets.values().stream()
-                .filter(target -> !target.subscription.isClosed())
-                .findAny()
-                .ifPresent(target -> paths.attach(path, target.subscription));
+    public void attach(final NetworkPath path) {
+        socket.accept(path);
     }
 
     @Override
     public Access access(final String node) {
         final TrustedNode trusted = keys.trustedOrNone().find(node);
-        final boolean mayPublish = trusted != null
-                && trusted.permissions().stream().anyMatch(permission -> permission.kind() == Permission.Kind.PUBLISH);
-        return new Access("EncryptedReceiver", mayPublish ? "" : "publish:ID");
+        final boolean mayUse = trusted != null
+                && trusted.permissions().stream()
+                        .map(Permission::kind)
+                        .anyMatch(kind -> kind == Permission.Kind.PUBLISH || kind == Permission.Kind.SUBSCRIBE);
+        return new Access("EncryptedReceiver", mayUse ? "" : "publish:ID");
+    }
+
+    /** Returns a request for each open subscription, for a peer that listens. */
+    public synchronized List<StreamNotice> wishes() {
+        return targets.values().stream()
+                .filter(target -> !target.subscription.isClosed())
+                .map(target -> new StreamNotice(
+                        StreamNotice.SUBSCRIBE,
+                        target.subscription.streamId(),
+                        (int) target.subscription.registrationId(),
+                        target.hasBegun.get() ? 0 : StreamNotice.NO_IMAGE,
+                        ""))
+                .toList();
+    }
+
+    /** Records that a sender has given up a session, or has refused one. Returns whether its subscription is open. */
+    synchronized boolean abandon(final DatagramPeer peer, final StreamNotice notice) {
+        final Inbound session = sessions.get(notice.sessionId());
+        final boolean isKnown = session != null && session.isOf(peer, notice.streamId());
+        if (isKnown) {
+            session.knownEnd = notice.position();
+        }
+        final Target target = isKnown ? session.target : targets.get(notice.streamId());
+        return target != null && !target.subscription.isClosed();
+    }
+
+    /** Returns up to which position an abandoned session had data; otherwise 0. */
+    public long knownEnd(final int sessionId) {
+        final Inbound session = sessions.get(sessionId);
+        return session == null ? 0 : session.knownEnd;
     }
 
     private boolean admits(final DatagramPeer peer, final int streamId, final int sessionId) {
@@ -157,6 +188,7 @@ public final class InboundSessions implements PeerConnection.Server {
                             + " publications of this sender, which is its limit. Close some, and wait a minute");
         }
         sessions.putIfAbsent(request.sessionId(), new Inbound(peer, request.with(request.type(), 0, ""), target));
+        target.hasBegun.set(true);
         return status(peer, request);
     }
 
@@ -180,9 +212,9 @@ public final class InboundSessions implements PeerConnection.Server {
     }
 
     /** Returns the sender of a session, or null. */
-    public String node(final int sessionId) {
+    public DatagramPeer peer(final int sessionId) {
         final Inbound session = sessions.get(sessionId);
-        return session == null ? null : session.peer.node();
+        return session == null ? null : session.peer;
     }
 
     /** Returns why a peer may not continue one of its streams, or null. */
@@ -233,6 +265,8 @@ public final class InboundSessions implements PeerConnection.Server {
         private final Target target;
         /** Null until the session has begun. */
         private volatile Image image;
+
+        private volatile long knownEnd;
 
         private long aliveNs = System.nanoTime();
         private boolean isReported;

@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * A message between an {@code EncryptedSender} and an {@code EncryptedReceiver}, on their TLS connection. All numbers are little-endian.
+ * A message between two ends of encrypted streams, on their TLS connection. Each can be the sender of a stream. All numbers are little-endian.
  *
  * <pre>
  *   0 SBE header: block length 16, type, schema 23, version 1 (u16 each)
@@ -17,7 +17,7 @@ import org.agrona.DirectBuffer;
  * </pre>
  *
  * @param position up to which the subscription has read, or {@link #NO_IMAGE}.
- * @param reason   continues a sentence that starts with the receiver's address; or empty.
+ * @param reason   continues a sentence that starts with the name of the end that sends it; or empty.
  */
 public record StreamNotice(int type, int streamId, int sessionId, long position, String reason) {
     /** Sender: requests to begin an Aeron session with messages. */
@@ -32,8 +32,12 @@ public record StreamNotice(int type, int streamId, int sessionId, long position,
     public static final int ABSENT = 5;
     /** Receiver: the session was refused, or has ended at this position. */
     public static final int ENDED = 6;
-    /** Receiver: all sessions have ended. The sender ends the connection. */
+    /** Either end: all sessions have ended. The end that has connected hangs up. */
     public static final int CLOSED = 7;
+    /** Receiver that has connected: has a subscription, which the session id identifies. The position is 0 after its first session. */
+    public static final int SUBSCRIBE = 8;
+    /** Sender: has refused a subscription, or has given up a session whose data reaches up to this position. */
+    public static final int ABANDONED = 9;
 
     public static final long NO_IMAGE = -1;
 

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  */
 public record ChannelPolicy(boolean isOpen) {
     private static final String GROUP_REFUSAL = ": multicast and multi-destination channels cannot be encrypted."
-            + " Open one encrypted stream for each receiver, or use no keys and set isOpen to true in a closed network";
+            + " Use EncryptedSender.listen for several receivers, or use no keys and set isOpen to true in a closed network";
 
     /** Throws {@link IllegalArgumentException} if the plane refuses a channel. */
     public void check(final String channel) {

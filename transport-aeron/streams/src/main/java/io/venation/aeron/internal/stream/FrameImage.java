@@ -116,6 +116,9 @@ public final class FrameImage {
     /** Whether the image has ended before the data that its publisher had announced. */
     private boolean hasHole;
 
+    /** Whether the application has learned of this publisher. For the subscription. */
+    public boolean isAnnounced;
+
     /** The polling thread releases it, and any thread acquires it. */
     private final AtomicLong deliveredPosition;
 
@@ -426,8 +429,8 @@ public final class FrameImage {
     }
 
     /** Finds out whether the end of a closed image is missing. If so, {@link #abandon} reports it. */
-    public boolean findHole(final PlaneClient client) {
-        hasHole = image.position() < client.announcedPosition(image);
+    public boolean findHole(final PlaneClient client, final long knownEnd) {
+        hasHole = image.position() < Math.max(knownEnd, client.announcedPosition(image));
         return hasHole;
     }
 

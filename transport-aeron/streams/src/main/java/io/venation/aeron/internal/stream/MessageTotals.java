@@ -1,6 +1,5 @@
 package io.venation.aeron.internal.stream;
 
-import io.aeron.Publication;
 import io.aeron.Subscription;
 import io.venation.message.MessageLoss;
 import io.venation.metrics.Metric;
@@ -36,8 +35,8 @@ public final class MessageTotals implements Metrics.Source {
         return LOSSES + loss.ordinal();
     }
 
-    public StreamCounters of(final Publication publication) {
-        return take(sent, publication.streamId(), publication::isClosed);
+    public StreamCounters ofPublication(final int streamId, final BooleanSupplier isClosed) {
+        return take(sent, streamId, isClosed);
     }
 
     public StreamCounters of(final Subscription subscription) {

@@ -31,6 +31,7 @@ import picocli.CommandLine.Spec;
             "  member        take part in the network as a node",
             "  operate       control the node: venation node status, tell and remove",
             "  publish:ID    send on the encrypted stream with this id",
+            "  subscribe:ID  receive it from a sender that listens",
             "  delete:DIR, owners:DIR, hard-links:DIR",
             "                use the option of send with this name in DIR or below it",
             "",
