@@ -152,6 +152,7 @@ final class FrameRequests {
         OffHeap.get(fetch.digests + (long) fetch.requestedCount * DIGEST_LENGTH, digestBytes, 0, length);
         session.out().begin(message).number(requestNumber++).putDigests(digestBytes, 0, length);
         session.out().end();
+        session.flush();
         fetch.requestedCount += length / DIGEST_LENGTH;
         return 1;
     }

@@ -30,6 +30,7 @@ public final class ControlWriter implements AutoCloseable {
     private final byte[] digest = new byte[DIGEST_LENGTH];
     private MessageEncoderFlyweight open;
     private int pendingLength;
+    private boolean hasSent;
     private long byteCount;
 
     public ControlWriter(final ExclusivePublication publication, final FrameKernels kernels) {
@@ -90,8 +91,16 @@ public final class ControlWriter implements AutoCloseable {
                 return again ? 0 : (int) result;
             }
             pendingLength = 0;
+            hasSent = true;
         }
         return 1;
+    }
+
+    /** Returns whether a message has left since the last call. */
+    boolean takeSent() {
+        final boolean result = hasSent;
+        hasSent = false;
+        return result;
     }
 
     /** Returns the Aeron session of the stream. */

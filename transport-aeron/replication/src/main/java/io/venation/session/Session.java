@@ -224,8 +224,8 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
             }
             throw gone();
         }
-        // After work, the idle strategy wakes the driver, which sends the message.
-        return work == 0 && out().byteCount() != writtenBytes ? 1 : work;
+        // After work, the idle strategy runs the driver, and the next turn flushes a message that was only written.
+        return writer.takeSent() || out().byteCount() != writtenBytes ? Math.max(1, work) : work;
     }
 
     private boolean isPeerGone() {

@@ -306,10 +306,11 @@ public final class DriverTurns {
     private record Sleep(Waiters group, Runnable onWork, Runnable sleep) implements IdleStrategy {
         @Override
         public void idle(final int workCount) {
-            final boolean isNew = group.add(Sleeper.current());
+            final Sleeper sleeper = Sleeper.current();
+            final boolean isNew = group.add(sleeper);
             if (workCount > 0) {
                 onWork.run();
-            } else if (!isNew) {
+            } else if (!isNew && !sleeper.takeSecondLook()) {
                 sleep.run();
             }
         }

@@ -15,6 +15,8 @@ public final class Sleeper implements Waiter {
     /** Null unless the thread waits for sockets. */
     private volatile Selector selector;
 
+    private boolean wasWoken;
+
     private Sleeper() {}
 
     public static Sleeper current() {
@@ -49,12 +51,19 @@ public final class Sleeper implements Waiter {
         return !thread.isAlive();
     }
 
+    /** Returns true once after each wake-up. A poll of Aeron that has passed only the padding of a term finds the data in its next call. */
+    boolean takeSecondLook() {
+        final boolean result = wasWoken;
+        wasWoken = false;
+        return result;
+    }
+
     /** Sleeps until a wake-up, or until a time has passed. */
     void park(final long timeNs) {
         if (!isWoken.get()) {
             LockSupport.parkNanos(timeNs);
         }
-        isWoken.getAndSet(false); // the next turn sees the work of all threads that have called wake
+        wasWoken = isWoken.getAndSet(false); // the next turn sees the work of all threads that have called wake
     }
 
     /** Sleeps for at least a millisecond, unless it is woken. Returns whether a socket is ready. */
@@ -64,7 +73,7 @@ public final class Sleeper implements Waiter {
             return !isWoken.get() && sockets.select(_ -> {}, Math.max(1, TimeUnit.NANOSECONDS.toMillis(timeNs))) > 0;
         } finally {
             selector = null;
-            isWoken.getAndSet(false);
+            wasWoken = isWoken.getAndSet(false);
         }
     }
 }
