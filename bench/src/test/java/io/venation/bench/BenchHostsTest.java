@@ -20,7 +20,8 @@ final class BenchHostsTest {
                 BenchRuns.output("bench", "hosts", "--rounds=2", "--warm-up=0", "--millis=30", "--json"))) {
             final Map<?, ?> row = (Map<?, ?>) each;
             assertTrue(((Number) row.get("median")).doubleValue() > 0, row::toString);
-            if (List.of("venation / peer:aeron", "venation / seal").contains(row.get("variant"))) {
+            if (List.of("venation / peer:aeron", "venation / one receiver", "venation / seal")
+                    .contains(row.get("variant"))) {
                 compared.add(row.get("what"));
             }
         }
@@ -28,6 +29,8 @@ final class BenchHostsTest {
                 List.of(
                         "round-trip-p50",
                         "round-trip-p99",
+                        "sleep-p50",
+                        "sleep-p99",
                         "invoked-p50",
                         "invoked-p99",
                         "delay-10000/s-p50",
@@ -38,6 +41,10 @@ final class BenchHostsTest {
                         "delay-500000/s-p99",
                         "rate",
                         "rate",
+                        "fan-out-cpu",
+                        "fan-out-cpu",
+                        "fan-out-cpu",
+                        "fan-out-cpu",
                         "ipc"),
                 compared);
     }

@@ -10,7 +10,7 @@ import io.venation.nativehash.internal.ProcessDirectory;
 import io.venation.tuning.internal.SocketBuffers;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.AgentInvoker;
@@ -21,18 +21,21 @@ final class AeronEnd implements End {
     private static final int MTU = 1_472;
 
     private static final String ENDPOINT = "aeron:udp?endpoint=";
+    private static final String CONTROL = "aeron:udp?control-mode=dynamic|control=";
 
     /** Its lock lasts as long as this process. The next process then deletes the directory. */
     private final ProcessDirectory directory = ProcessDirectory.create(Path.of("/dev/shm"));
     /** Null if the driver has a thread. */
     private final AgentInvoker invoker;
 
+    private final Waiting waiting;
     private final Aeron aeron;
     private Subscription subscription;
     private FragmentHandler handler;
     private ExclusivePublication publication;
 
     AeronEnd(final Waiting waiting) throws IOException {
+        this.waiting = waiting;
         final boolean isInvoked = waiting == Waiting.INVOKE;
         final int bufferLength = SocketBuffers.grantedReceiveBytes(SocketBuffers.WANTED_BYTES);
         final MediaDriver driver = MediaDriver.launch(new MediaDriver.Context()
@@ -53,14 +56,33 @@ final class AeronEnd implements End {
 
     @Override
     public void listen(final String address, final Handler target) {
-        handler = (buffer, offset, length, _) -> target.onMessage(buffer, offset, length);
-        subscription = aeron.addSubscription(ENDPOINT + address, STREAM_ID);
+        subscribe(ENDPOINT + address, target);
     }
 
     @Override
-    public void connect(final List<String> receivers) {
-        publication = aeron.addExclusivePublication(ENDPOINT + receivers.getFirst(), STREAM_ID);
-        while (publication.availableWindow() <= 0) {
+    public void join(final String address, final Handler target) {
+        subscribe(CONTROL + address, target);
+    }
+
+    private void subscribe(final String channel, final Handler target) {
+        handler = (buffer, offset, length, _) -> target.onMessage(buffer, offset, length);
+        subscription = aeron.addSubscription(channel, STREAM_ID);
+    }
+
+    @Override
+    public void connect(final String address) {
+        publication = aeron.addExclusivePublication(ENDPOINT + address, STREAM_ID);
+        awaitReceivers();
+    }
+
+    @Override
+    public void serve(final String address, final int receiverCount) {
+        publication = aeron.addExclusivePublication(CONTROL + address + "|fc=min,g:/" + receiverCount, STREAM_ID);
+    }
+
+    @Override
+    public void awaitReceivers() {
+        while (!publication.isConnected() || publication.availableWindow() <= 0) {
             invoke();
             Thread.yield();
         }
@@ -73,7 +95,11 @@ final class AeronEnd implements End {
 
     @Override
     public int poll() {
-        return subscription.poll(handler, POLL_LIMIT);
+        final int count = subscription.poll(handler, POLL_LIMIT);
+        if (count == 0 && waiting == Waiting.SLEEP) {
+            LockSupport.parkNanos(SLEEP_NS);
+        }
+        return count;
     }
 
     @Override

@@ -21,7 +21,6 @@ final class Application implements End.Handler {
     private static final int BURST = 64;
 
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(30);
-    private static final long SLEEP_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private final End end;
     private final End.Waiting waiting;
@@ -41,7 +40,7 @@ final class Application implements End.Handler {
     }
 
     /** Returns the number of messages, their rate per second, and p50 and p99 of those that have arrived here, in ns. */
-    String turn(final Load next, final long durationNs) {
+    String turn(final Load next, final long durationNs) throws InterruptedException {
         load = next;
         expected = new Payload(load.length());
         delays.reset();
@@ -54,7 +53,7 @@ final class Application implements End.Handler {
         return count + " " + perSecond + " " + delays.getValueAtPercentile(50) + " " + delays.getValueAtPercentile(99);
     }
 
-    private long send() {
+    private long send() throws InterruptedException {
         final Payload payload = new Payload(load.length());
         final UnsafeBuffer message = new UnsafeBuffer(payload.numbered(0));
         long plannedNs = System.nanoTime();
@@ -90,7 +89,7 @@ final class Application implements End.Handler {
         };
     }
 
-    private long receive() {
+    private long receive() throws InterruptedException {
         while (!hasLast) {
             poll();
         }
@@ -115,14 +114,14 @@ final class Application implements End.Handler {
             end.invoke();
             requirePatience();
             if (waiting == End.Waiting.SLEEP) {
-                LockSupport.parkNanos(SLEEP_NS);
+                LockSupport.parkNanos(End.SLEEP_NS);
             } else {
                 Thread.yield();
             }
         }
     }
 
-    private void poll() {
+    private void poll() throws InterruptedException {
         end.invoke();
         if (end.poll() == 0) {
             requirePatience();

@@ -26,9 +26,11 @@ import picocli.CommandLine.Option;
             "",
             "Parts (about 20 s each):",
             "  round-trip  time of a lone message and its echo",
+            "  sleep       the same if Venation's applications sleep in poll",
             "  invoked     the same if all applications run their drivers",
             "  delay       one way at 10,000, 100,000 and 500,000 messages per second",
             "  rate        messages of 100 and 1,000 bytes per second",
+            "  fan-out     processor time of a sender with four receivers, and with one",
             "  ipc         rate with 1,000 bytes on one host, and that of the seal alone",
             "",
             "As root, the hosts are two network namespaces. Otherwise they use loopback."
@@ -91,7 +93,8 @@ public final class BenchHostsCommand extends RoundsCommand {
     private void compare(final Part part, final long variantNs) throws IOException, InterruptedException {
         try (ProcessDirectory folder = Hosts.newFolder();
                 Hosts hosts = new Hosts(part, folder.path())) {
-            hosts.start(otherLib);
+            final Path lib = part.takesOtherBuild() ? otherLib : null;
+            hosts.start(lib);
             final Figures<Hosts.Row> figures =
                     hosts.measure(Math.ceilDiv(1_000 * warmUpSeconds, millis), rounds, variantNs);
             final RatioTable table = new RatioTable("message_bytes");
@@ -100,7 +103,7 @@ public final class BenchHostsCommand extends RoundsCommand {
                     table.add(row.what(), row.length(), variant, value, row.unit());
                 }
             }));
-            table.print(output, hosts + (otherLib == null ? "" : ". Other build: " + otherLib));
+            table.print(output, hosts + (lib == null ? "" : ". Other build: " + lib));
         }
     }
 }

@@ -25,27 +25,28 @@ import java.util.concurrent.TimeUnit;
 /** Runs a sender and a receiver for each variant of a part, and gives the variants turns. One thread. */
 public final class Hosts implements AutoCloseable {
     private static final String AERON = "peer:aeron";
-    private static final int PORT_COUNT = 16;
+    private static final int PORT_COUNT = 6;
+    private static final int FAN_OUT_RECEIVERS = 4;
 
     /** Names a figure of each variant. */
     record Row(String what, int length, String unit) {}
 
-    private record Host(Command command, String address) {}
-
-    private record Variant(String name, Host sender, Host receiver) {}
+    private record Variant(String name, Command sender, Command receiver) {}
 
     private final Part part;
     private final boolean hasNamespaces = EmulatedLine.ethernetUnavailabilityCause() == null;
     private final SiteKeys keys;
     private final EmulatedLine line;
     private final List<Variant> variants = new ArrayList<>();
-    private final Map<Host, Integer> lineCounts = new HashMap<>();
+    private final Map<Command, Integer> lineCounts = new HashMap<>();
     private int nextPort;
 
     /** Opens the line in an empty folder. Without root, that is loopback. */
     Hosts(final Part part, final Path folder) throws IOException, InterruptedException {
         this.part = part;
-        keys = new SiteKeys(folder, "publish:" + End.STREAM_ID);
+        // An older build ignores a node with a permission that it does not know.
+        keys = new SiteKeys(
+                folder, "publish:" + End.STREAM_ID + (part == Part.FAN_OUT ? ",subscribe:" + End.STREAM_ID : ""));
         try (ReservedPorts ports = new ReservedPorts(0, PORT_COUNT)) {
             nextPort = ports.first();
         }
@@ -60,34 +61,46 @@ public final class Hosts implements AutoCloseable {
 
     /** Starts the variants, and connects their hosts. The folder contains the jars of another build, or is null. */
     void start(final Path otherLib) throws IOException, InterruptedException {
-        add(RatioTable.VENATION, null);
-        add(AERON, null);
+        final int receiverCount = part == Part.FAN_OUT ? FAN_OUT_RECEIVERS : 1;
+        add(RatioTable.VENATION, null, receiverCount);
+        add(AERON, null, receiverCount);
+        if (part == Part.FAN_OUT) {
+            add("one receiver", null, 1);
+        }
         if (otherLib != null) {
-            add("other build", otherLib);
+            add("other build", otherLib, receiverCount);
         }
         for (final Variant variant : variants) {
-            nextLine(variant.sender);
-            nextLine(variant.receiver);
-        }
-        for (final Variant variant : variants) {
-            connect(variant.sender, variant.receiver);
-            connect(variant.receiver, variant.sender);
+            final String senderAddress = line.address(Site.A) + ":" + nextPort++;
+            if (part == Part.FAN_OUT) {
+                ask(variant.sender, "serve " + senderAddress);
+                ask(variant.receiver, "join " + senderAddress);
+                ask(variant.sender, "await");
+            } else {
+                final String receiverAddress = line.address(Site.B) + ":" + nextPort++;
+                ask(variant.sender, "listen " + senderAddress);
+                ask(variant.receiver, "listen " + receiverAddress);
+                ask(variant.sender, "connect " + receiverAddress);
+                ask(variant.receiver, "connect " + senderAddress);
+            }
         }
     }
 
-    private void add(final String name, final Path lib) throws IOException {
-        variants.add(new Variant(name, startHost(name, lib, Site.A), startHost(name, lib, Site.B)));
+    private void add(final String name, final Path lib, final int receiverCount) throws IOException {
+        variants.add(new Variant(
+                name, startHost(name, lib, Site.A, receiverCount), startHost(name, lib, Site.B, receiverCount)));
     }
 
-    private Host startHost(final String name, final Path lib, final Site site) throws IOException {
-        final String address = line.address(site) + ":" + nextPort++;
+    private Command startHost(final String name, final Path lib, final Site site, final int receiverCount)
+            throws IOException {
+        final boolean isAeron = name.equals(AERON);
         final String role = site == Site.A ? HostProcess.SENDER : "receiver";
         final String[] arguments = {
-            name.startsWith(AERON) ? HostProcess.AERON : RatioTable.VENATION,
-            part.waiting().name(),
+            isAeron ? HostProcess.AERON : RatioTable.VENATION,
+            part.waiting(isAeron).name(),
             role,
             keys.keys(site).path().toString(),
-            address
+            Integer.toString(receiverCount)
         };
         final List<String> command = new ArrayList<>(
                 lib == null
@@ -96,16 +109,16 @@ public final class Hosts implements AutoCloseable {
         if (!hasNamespaces) {
             command.add(1, "-D" + PlaneContext.MTU_LENGTH_PROPERTY + "=" + ChannelProfile.NETWORK_MTU);
         }
-        return new Host(line.start(site, "the " + role + " of " + name, command), address);
+        return line.start(site, "the " + role + " of " + name, command);
     }
 
-    private void connect(final Host from, final Host to) throws IOException, InterruptedException {
-        from.command.tell(HostProcess.CONNECT + " " + to.address);
-        nextLine(from);
+    private String ask(final Command host, final String request) throws IOException, InterruptedException {
+        host.tell(request);
+        return nextLine(host);
     }
 
-    private String nextLine(final Host host) throws IOException, InterruptedException {
-        return host.command.awaitLines(lineCounts.merge(host, 1, Integer::sum)).getLast();
+    private String nextLine(final Command host) throws IOException, InterruptedException {
+        return host.awaitLines(lineCounts.merge(host, 1, Integer::sum)).getLast();
     }
 
     /** Returns the figures of each variant. The loads of the part share the time that a variant has in a round. */
@@ -129,15 +142,17 @@ public final class Hosts implements AutoCloseable {
 
     private void turn(final Figures<Row> figures, final Variant variant, final Load load, final long durationNs)
             throws IOException, InterruptedException {
-        variant.receiver.command.tell(load.request(durationNs));
-        nextLine(variant.receiver);
-        variant.sender.command.tell(load.request(durationNs));
+        ask(variant.receiver, load.request(durationNs));
+        variant.sender.tell(load.request(durationNs));
         TimeUnit.NANOSECONDS.sleep(durationNs); // a poll of the answer would disturb the turn
-        variant.sender.command.requireAlive();
+        variant.sender.requireAlive();
         final double[] received = Requests.numbers(nextLine(variant.receiver));
         final double[] sent = Requests.numbers(nextLine(variant.sender));
         Check.that(sent[0] == received[0], variant.name + " has not delivered each message once");
-        if (load.kind() == Load.Kind.FULL) {
+        if (part == Part.FAN_OUT) { // the driver has continued after the last offer
+            final double processorNs = Double.parseDouble(ask(variant.sender, "time"));
+            figures.add(new Row(part + "-cpu", load.length(), "ns"), variant.name, processorNs / sent[0]);
+        } else if (load.kind() == Load.Kind.FULL) {
             figures.add(new Row(part.toString(), load.length(), "messages/s"), variant.name, received[1]);
         } else {
             final boolean isEcho = load.kind() == Load.Kind.ECHO;

@@ -36,6 +36,6 @@ record Load(Kind kind, int length, long stepNs) {
     }
 
     String request(final long durationNs) {
-        return kind + " " + length + " " + stepNs + " " + durationNs;
+        return "turn " + kind + " " + length + " " + stepNs + " " + durationNs;
     }
 }
