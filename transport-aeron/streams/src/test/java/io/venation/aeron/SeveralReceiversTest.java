@@ -258,6 +258,24 @@ final class SeveralReceiversTest {
     }
 
     @Test
+    void shouldServeANewSubscriptionAndANewPublicationOnTheSameConnection() throws Exception {
+        listen(context());
+        prices = feed.addMessagePublication(10);
+        final Reader reader = join("a");
+        reader.prices.close();
+        final MessageSubscription again = reader.receiver.addMessageSubscription(10);
+        Turns.until(() -> changes.size() == 3);
+        assertEquals(List.of("10 a JOINED", "10 a LEFT", "10 a JOINED"), changes);
+        prices.close();
+        prices = feed.addMessagePublication(10);
+        Turns.until(() -> offer(8));
+        Turns.until(() -> again.poll(reader.handler, 1) == 1);
+        reader.receiver.requireOpen();
+        feed.close();
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
     void shouldFailToCloseIfNoReceiverHasGotTheLastMessage() throws Exception {
         listen(context());
         prices = feed.addMessagePublication(10);
