@@ -10,7 +10,6 @@ import io.aeron.driver.Sender;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
-import java.util.function.IntSupplier;
 import org.agrona.UnsafeApi;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.CompositeAgent;
@@ -19,7 +18,7 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reaches the fields of Aeron's driver that have no accessor. {@link #conductor} and {@link #dataTurn} are essential. The others save time. */
+/** Reaches the fields of Aeron's driver that have no accessor. {@link #conductor} and {@link DataTurn} are essential. The others save time. */
 public final class DriverInternals {
     private static final Logger LOGGER = LoggerFactory.getLogger(DriverInternals.class);
     private static final String UNSUPPORTED = "this version of aeron-driver is not supported. Use 1.51.0";
@@ -68,21 +67,25 @@ public final class DriverInternals {
         return (DriverConductorProxy) UnsafeApi.getReference(context, offset);
     }
 
-    /**
-     * Returns the part of a turn that moves data: it sends, receives, and moves the windows. It processes no commands and no timers.
-     *
-     * @param shared the agent of a driver with one thread.
-     */
-    public static IntSupplier dataTurn(final Agent shared, final NanoClock clock) {
-        final long offset = offset(CompositeAgent.class, "agents", Agent[].class);
-        if (offset < 0) {
-            throw new IllegalStateException(UNSUPPORTED);
+    /** Contains the parts of a driver's turn that move data. They process no commands and no timers. */
+    public record DataTurn(Sender sender, Receiver receiver, DriverConductor conductor, NanoClock clock) {
+        /** Takes the agent of a driver with one thread apart. */
+        public static DataTurn of(final Agent shared, final NanoClock clock) {
+            final long offset = offset(CompositeAgent.class, "agents", Agent[].class);
+            if (offset < 0) {
+                throw new IllegalStateException(UNSUPPORTED);
+            }
+            final Agent[] agents = (Agent[]) UnsafeApi.getReference(shared, offset);
+            return new DataTurn((Sender) agents[0], (Receiver) agents[1], (DriverConductor) agents[2], clock);
         }
-        final Agent[] agents = (Agent[]) UnsafeApi.getReference(shared, offset);
-        final Sender sender = (Sender) agents[0];
-        final Receiver receiver = (Receiver) agents[1];
-        final DriverConductor conductor = (DriverConductor) agents[2];
-        return () -> sender.doWork() + receiver.doWork() + trackPositions(conductor, clock.nanoTime());
+
+        public int moveDatagrams() {
+            return sender.doWork() + receiver.doWork();
+        }
+
+        public int moveWindows() {
+            return trackPositions(conductor, clock.nanoTime());
+        }
     }
 
     private static int trackPositions(final DriverConductor conductor, final long nowNs) {

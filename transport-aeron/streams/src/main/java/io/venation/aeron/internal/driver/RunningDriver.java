@@ -72,7 +72,7 @@ public final class RunningDriver implements AutoCloseable {
     /** Null if Aeron hides it. */
     private final RingBuffer commands;
     /** What a guest runs. It is set before the thread of the driver starts. */
-    private IntSupplier dataTurn;
+    private DriverInternals.DataTurn dataTurn;
 
     public RunningDriver(final DriverSettings settings) throws IOException {
         this.settings = settings;
@@ -232,10 +232,10 @@ public final class RunningDriver implements AutoCloseable {
         }
         if (settings.threadingMode() == ThreadingMode.SHARED) {
             return context.sharedThreadFactory(runner -> {
-                        dataTurn = DriverInternals.dataTurn(((AgentRunner) runner).agent(), nanoClock);
+                        dataTurn = DriverInternals.DataTurn.of(((AgentRunner) runner).agent(), nanoClock);
                         return threads.newDriverThread(runner);
                     })
-                    .sharedIdleStrategy(receiving(context, this::runLines, () -> runAsGuest(context)));
+                    .sharedIdleStrategy(receiving(context, this::runLines, usesSockets -> runAsGuest(context, usesSockets)));
         }
         return context.sharedNetworkIdleStrategy(receiving(context, this::runLines, null))
                 .senderIdleStrategy(new WorkingIdleStrategy(pacing::onTurn, DriverIdleStrategy.of(settings.idle())))
@@ -243,7 +243,7 @@ public final class RunningDriver implements AutoCloseable {
     }
 
     private IdleStrategy receiving(
-            final MediaDriver.Context context, final IntSupplier work, final IntSupplier guestTurn) {
+            final MediaDriver.Context context, final IntSupplier work, final DriverIdleStrategy.GuestTurn guestTurn) {
         return new WorkingIdleStrategy(
                 work, new DriverIdleStrategy(guard, turns, context, pacing::isHolding, guestTurn, settings.idle()));
     }
@@ -259,9 +259,9 @@ public final class RunningDriver implements AutoCloseable {
     }
 
     /** Runs a turn in another thread than the driver's, with the same handling of errors. */
-    private int runAsGuest(final MediaDriver.Context context) {
+    private int runAsGuest(final MediaDriver.Context context, final boolean usesSockets) {
         try {
-            return dataTurn.getAsInt() + runLines();
+            return (usesSockets ? dataTurn.moveDatagrams() + runLines() : 0) + dataTurn.moveWindows();
         } catch (final Exception e) {
             context.countedErrorHandler().onError(e);
             return 0;

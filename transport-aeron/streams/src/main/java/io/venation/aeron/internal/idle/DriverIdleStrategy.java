@@ -6,7 +6,6 @@ import io.venation.aeron.internal.DriverInternals;
 import io.venation.tuning.Profile;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
@@ -23,6 +22,13 @@ public final class DriverIdleStrategy implements IdleStrategy {
     /** A turn with more bytes has moved data, and not only heartbeats. */
     private static final int CONTROL_BYTES = 256;
 
+    /** The part of a turn that another thread may run. */
+    @FunctionalInterface
+    public interface GuestTurn {
+        /** Moves the windows of all streams, and with the flag also their datagrams. Returns the work done. */
+        int run(boolean usesSockets);
+    }
+
     private final Arrivals arrivals;
     private final DriverTurns turns;
     private final SleepTimes times;
@@ -30,7 +36,7 @@ public final class DriverIdleStrategy implements IdleStrategy {
     private final IdleStrategy ofProfile;
     private final BooleanSupplier isPacing;
     /** Null if the driver admits no guests. */
-    private final IntSupplier guestTurn;
+    private final GuestTurn guestTurn;
 
     private final Runnable sleep = this::sleep;
 
@@ -49,14 +55,14 @@ public final class DriverIdleStrategy implements IdleStrategy {
      * Creates the strategy of a driver.
      *
      * @param isPacing  tells whether the last turn has held data back for the rate of its line.
-     * @param guestTurn sends, receives and moves the windows once; null if the driver has several threads.
+     * @param guestTurn null if the driver has several threads.
      */
     public DriverIdleStrategy(
             final Arrivals arrivals,
             final DriverTurns turns,
             final MediaDriver.Context context,
             final BooleanSupplier isPacing,
-            final IntSupplier guestTurn,
+            final GuestTurn guestTurn,
             final Profile.Idle idle) {
         this.arrivals = arrivals;
         this.turns = turns;
@@ -142,11 +148,17 @@ public final class DriverIdleStrategy implements IdleStrategy {
 
     /** Runs the driver in a guest. */
     private boolean run(final int turnLimit) {
+        if (turnLimit == 0) {
+            if (guestTurn.run(false) > 0) {
+                turns.wake(); // it moves the window in time from now on, and sends the status messages of other streams
+            }
+            return true;
+        }
         final boolean hadTimer = needsTimer;
         int total = 0;
         int work = 1;
         for (int i = 0; i < turnLimit && work > 0; i++) {
-            work = guestTurn.getAsInt();
+            work = guestTurn.run(true);
             total += work;
         }
         final boolean hasWorked = onTurns(total);

@@ -34,7 +34,7 @@ public final class DriverTurns {
 
     /** The driver, for a thread that has the lock. */
     interface Driver {
-        /** Runs turns until one has no work, but at most so many. Returns false if work is left. */
+        /** Runs turns until one has no work, but at most so many. With 0, it only moves the windows. Returns false if work is left. */
         boolean run(int turnLimit);
     }
 
@@ -198,6 +198,14 @@ public final class DriverTurns {
         return hasWorked;
     }
 
+    /** Moves the windows, for a thread that lacks room in shared memory. */
+    public void moveWindows() {
+        if (driver != null) {
+            tryRun(0);
+            sendOffers();
+        }
+    }
+
     private void visit() {
         if (!hasGuest) {
             hasGuest = true;
@@ -264,7 +272,7 @@ public final class DriverTurns {
                 hasOffer = false;
             }
             final boolean isDone = driver.run(turnLimit);
-            if (hasRest == (isDone || sends)) {
+            if (turnLimit > 0 && hasRest == (isDone || sends)) {
                 hasRest = !hasRest;
             }
             if (!isDone && sends) {

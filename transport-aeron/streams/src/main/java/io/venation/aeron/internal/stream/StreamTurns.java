@@ -49,8 +49,10 @@ public final class StreamTurns implements Waiter {
 
     /** Lets the driver move the window, after an offer has found no room. */
     public void onBackPressure() {
-        if (turns != null) {
+        if (turns != null && isUdp) {
             turns.receive();
+        } else if (turns != null) {
+            turns.moveWindows();
         }
     }
 

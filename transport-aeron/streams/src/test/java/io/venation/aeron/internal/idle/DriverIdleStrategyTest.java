@@ -49,7 +49,7 @@ final class DriverIdleStrategyTest {
             final DriverTurns turns = new DriverTurns(wait, new CachedNanoClock());
             turns.add(events -> signalled.getAndSet(events) != 0);
             counters.get(SystemCounterDescriptor.BYTES_RECEIVED).getAndAdd(100);
-            new DriverIdleStrategy(new OnePath(), turns, context, () -> false, () -> 0, Profile.Idle.SLEEP).idle(0);
+            new DriverIdleStrategy(new OnePath(), turns, context, () -> false, _ -> 0, Profile.Idle.SLEEP).idle(0);
         }
 
         assertEquals(Waiter.OTHER, signalled.get());

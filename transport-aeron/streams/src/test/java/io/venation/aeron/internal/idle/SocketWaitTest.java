@@ -75,7 +75,7 @@ final class SocketWaitTest {
             final MediaDriver.Context context = new MediaDriver.Context();
             final DriverTurns turns = new DriverTurns(wait, System::nanoTime);
             context.sharedIdleStrategy(new WorkingIdleStrategy(
-                    () -> 0, new DriverIdleStrategy(null, turns, context, () -> false, () -> 0, Profile.Idle.SLEEP)));
+                    () -> 0, new DriverIdleStrategy(null, turns, context, () -> false, _ -> 0, Profile.Idle.SLEEP)));
             final SocketAddress address;
             try (DatagramChannel socket =
                     DatagramChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
