@@ -3,6 +3,7 @@ package io.venation.bench.internal.hosts;
 import io.venation.aeron.PlaneContext;
 import io.venation.aeron.internal.ChannelProfile;
 import io.venation.bench.internal.measure.Check;
+import io.venation.bench.internal.measure.Figure;
 import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.message.ClassPath;
 import io.venation.bench.internal.message.RatioTable;
@@ -17,10 +18,12 @@ import io.venation.nativehash.internal.ProcessDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /** Runs a sender and a receiver for each variant of a part, and gives the variants turns. One thread. */
 public final class Hosts implements AutoCloseable {
@@ -163,16 +166,23 @@ public final class Hosts implements AutoCloseable {
         }
     }
 
-    /** Returns Aeron's median round trip divided by Venation's, in each round. */
-    public static double[] roundTripRatios(final int warmUpRounds, final int rounds, final long turnNs)
+    /** Returns Aeron's median round trip divided by Venation's, for the best turns of each round. The warm-up has two rounds. */
+    public static double[] roundTripRatios(final int rounds, final int turnCount, final long turnNs)
             throws IOException, InterruptedException {
         try (ProcessDirectory folder = newFolder();
                 Hosts hosts = new Hosts(Part.ROUND_TRIP, folder.path())) {
             hosts.start(null);
-            final var medians = hosts.measure(warmUpRounds, rounds, turnNs)
+            final Map<String, Figure> medians = hosts.measure(2 * turnCount, rounds * turnCount, turnNs)
                     .row(new Row(Part.ROUND_TRIP + "-p50", Load.LONE.length(), "us"));
-            return medians.get(AERON).over(medians.get(RatioTable.VENATION)).values();
+            return IntStream.range(0, rounds)
+                    .mapToDouble(round -> best(medians.get(AERON), round, turnCount)
+                            / best(medians.get(RatioTable.VENATION), round, turnCount))
+                    .toArray();
         }
+    }
+
+    private static double best(final Figure times, final int round, final int turnCount) {
+        return new Figure(Arrays.copyOfRange(times.values(), round * turnCount, (round + 1) * turnCount)).min();
     }
 
     /** Describes the network and the part. */

@@ -39,8 +39,7 @@ final class GuardedRatios {
 
     private static final int STREAM_TURNS = 2;
     private static final long COMMIT_TURN_NS = TimeUnit.MILLISECONDS.toNanos(400);
-    private static final long ECHO_TURN_NS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final int ECHO_WARM_UP_ROUNDS = 6;
+    private static final long ECHO_TURN_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** With a lower floor, the ratio would depend on the disk more than on the link. */
     private static final double SHORTEST_FLOOR_US = 250;
     /** A round trip has two seals and two verifications. */
@@ -236,8 +235,8 @@ final class GuardedRatios {
 
     /** Compares the round trip of an encrypted message between two hosts with that of plain Aeron. */
     static Map<String, double[]> roundTrip(final boolean isLong) throws IOException, InterruptedException {
-        final long turnNs = (isLong ? LONG_FACTOR : 1) * ECHO_TURN_NS;
-        return Map.of(Guard.ROUND_TRIP, Hosts.roundTripRatios(ECHO_WARM_UP_ROUNDS, ROUNDS, turnNs));
+        final int turnCount = (isLong ? LONG_FACTOR : 1) * SLICES;
+        return Map.of(Guard.ROUND_TRIP, Hosts.roundTripRatios(ROUNDS, turnCount, ECHO_TURN_NS));
     }
 
     /** Returns the speed of a thread that does one kind of work after the other. */

@@ -32,7 +32,8 @@
  * loopback as a network path. A lost wake-up more than doubles it. The guard omits the ratio if the floor is below 0.25 ms, because the
  * ratio would then show the speed of the disk.
  *
- * <p>The round trip is the median of {@code bench hosts --parts round-trip}, on the same network as the commit. It fails if it is 1.7
+ * <p>The round trip is the median of {@code bench hosts --parts round-trip}, on the same network as the commit. An application that
+ * yields loses whole time slices to other programs, so a round counts the best of its turns of 50 ms. The round trip fails if it is 1.7
  * times Aeron's in each round. A driver that sleeps for 0.2 ms before it sends takes at least twice as long as Aeron.
  *
  * <p>{@code guard.json} has three kinds of sections. {@code any} has cautious estimates for all processors. The section
