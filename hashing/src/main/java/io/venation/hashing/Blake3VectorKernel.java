@@ -537,67 +537,83 @@ final class Blake3VectorKernel {
         IntVector v14 = IntVector.broadcast(SPECIES, BLOCK_LENGTH);
         IntVector v15 = IntVector.broadcast(SPECIES, flags);
         for (int order = 0; order < ROUNDS * WORDS_PER_BLOCK; order += WORDS_PER_BLOCK) {
-            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 0], LITTLE_ENDIAN)).add(v4);
+            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 0], LITTLE_ENDIAN))
+                    .add(v4);
             v12 = v12.lanewise(XOR, v0).lanewise(ROR, 16);
             v8 = v8.add(v12);
             v4 = v4.lanewise(XOR, v8).lanewise(ROR, 12);
-            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 1], LITTLE_ENDIAN)).add(v4);
+            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 1], LITTLE_ENDIAN))
+                    .add(v4);
             v12 = v12.lanewise(XOR, v0).lanewise(ROR, 8);
             v8 = v8.add(v12);
             v4 = v4.lanewise(XOR, v8).lanewise(ROR, 7);
-            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 2], LITTLE_ENDIAN)).add(v5);
+            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 2], LITTLE_ENDIAN))
+                    .add(v5);
             v13 = v13.lanewise(XOR, v1).lanewise(ROR, 16);
             v9 = v9.add(v13);
             v5 = v5.lanewise(XOR, v9).lanewise(ROR, 12);
-            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 3], LITTLE_ENDIAN)).add(v5);
+            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 3], LITTLE_ENDIAN))
+                    .add(v5);
             v13 = v13.lanewise(XOR, v1).lanewise(ROR, 8);
             v9 = v9.add(v13);
             v5 = v5.lanewise(XOR, v9).lanewise(ROR, 7);
-            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 4], LITTLE_ENDIAN)).add(v6);
+            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 4], LITTLE_ENDIAN))
+                    .add(v6);
             v14 = v14.lanewise(XOR, v2).lanewise(ROR, 16);
             v10 = v10.add(v14);
             v6 = v6.lanewise(XOR, v10).lanewise(ROR, 12);
-            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 5], LITTLE_ENDIAN)).add(v6);
+            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 5], LITTLE_ENDIAN))
+                    .add(v6);
             v14 = v14.lanewise(XOR, v2).lanewise(ROR, 8);
             v10 = v10.add(v14);
             v6 = v6.lanewise(XOR, v10).lanewise(ROR, 7);
-            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 6], LITTLE_ENDIAN)).add(v7);
+            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 6], LITTLE_ENDIAN))
+                    .add(v7);
             v15 = v15.lanewise(XOR, v3).lanewise(ROR, 16);
             v11 = v11.add(v15);
             v7 = v7.lanewise(XOR, v11).lanewise(ROR, 12);
-            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 7], LITTLE_ENDIAN)).add(v7);
+            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 7], LITTLE_ENDIAN))
+                    .add(v7);
             v15 = v15.lanewise(XOR, v3).lanewise(ROR, 8);
             v11 = v11.add(v15);
             v7 = v7.lanewise(XOR, v11).lanewise(ROR, 7);
-            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 8], LITTLE_ENDIAN)).add(v5);
+            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 8], LITTLE_ENDIAN))
+                    .add(v5);
             v15 = v15.lanewise(XOR, v0).lanewise(ROR, 16);
             v10 = v10.add(v15);
             v5 = v5.lanewise(XOR, v10).lanewise(ROR, 12);
-            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 9], LITTLE_ENDIAN)).add(v5);
+            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 9], LITTLE_ENDIAN))
+                    .add(v5);
             v15 = v15.lanewise(XOR, v0).lanewise(ROR, 8);
             v10 = v10.add(v15);
             v5 = v5.lanewise(XOR, v10).lanewise(ROR, 7);
-            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 10], LITTLE_ENDIAN)).add(v6);
+            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 10], LITTLE_ENDIAN))
+                    .add(v6);
             v12 = v12.lanewise(XOR, v1).lanewise(ROR, 16);
             v11 = v11.add(v12);
             v6 = v6.lanewise(XOR, v11).lanewise(ROR, 12);
-            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 11], LITTLE_ENDIAN)).add(v6);
+            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 11], LITTLE_ENDIAN))
+                    .add(v6);
             v12 = v12.lanewise(XOR, v1).lanewise(ROR, 8);
             v11 = v11.add(v12);
             v6 = v6.lanewise(XOR, v11).lanewise(ROR, 7);
-            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 12], LITTLE_ENDIAN)).add(v7);
+            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 12], LITTLE_ENDIAN))
+                    .add(v7);
             v13 = v13.lanewise(XOR, v2).lanewise(ROR, 16);
             v8 = v8.add(v13);
             v7 = v7.lanewise(XOR, v8).lanewise(ROR, 12);
-            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 13], LITTLE_ENDIAN)).add(v7);
+            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 13], LITTLE_ENDIAN))
+                    .add(v7);
             v13 = v13.lanewise(XOR, v2).lanewise(ROR, 8);
             v8 = v8.add(v13);
             v7 = v7.lanewise(XOR, v8).lanewise(ROR, 7);
-            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 14], LITTLE_ENDIAN)).add(v4);
+            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 14], LITTLE_ENDIAN))
+                    .add(v4);
             v14 = v14.lanewise(XOR, v3).lanewise(ROR, 16);
             v9 = v9.add(v14);
             v4 = v4.lanewise(XOR, v9).lanewise(ROR, 12);
-            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 15], LITTLE_ENDIAN)).add(v4);
+            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 15], LITTLE_ENDIAN))
+                    .add(v4);
             v14 = v14.lanewise(XOR, v3).lanewise(ROR, 8);
             v9 = v9.add(v14);
             v4 = v4.lanewise(XOR, v9).lanewise(ROR, 7);

@@ -209,7 +209,8 @@ public final class Kernels {
             // some kernels interleave the algorithms here, and differently for a single frame
             final int length = FrameKernels.DIGEST_LENGTH;
             for (final int frameCount : new int[] {1, 2}) {
-                final MemorySegment both = digests.asSlice(0, 2L * frameCount * length).fill((byte) 0);
+                final MemorySegment both =
+                        digests.asSlice(0, 2L * frameCount * length).fill((byte) 0);
                 final long first = both.address();
                 final long half = both.byteSize() / 2;
                 kernels.identify(

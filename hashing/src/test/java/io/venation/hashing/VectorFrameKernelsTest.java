@@ -37,7 +37,16 @@ final class VectorFrameKernelsTest extends FrameKernelsTest {
                 final var failure = assertThrows(
                         ArrayIndexOutOfBoundsException.class,
                         () -> kernels.identifyPadded(
-                                R96Rule.MOD96, DigestAlgorithm.BLAKE3, frame, 0, 16, tooFewLengths, output, 0, output, 0));
+                                R96Rule.MOD96,
+                                DigestAlgorithm.BLAKE3,
+                                frame,
+                                0,
+                                16,
+                                tooFewLengths,
+                                output,
+                                0,
+                                output,
+                                0));
                 assertEquals("Index 15 out of bounds for length 15", failure.getMessage());
             }
             assertNull(Kernels.wrongAnswer(kernels));

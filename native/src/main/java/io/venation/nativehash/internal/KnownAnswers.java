@@ -67,7 +67,8 @@ final class KnownAnswers {
             }
             final MemorySegment sealedFrame = arena.allocate(SEALED_LENGTH, 64);
             final long sealed = sealedFrame.address();
-            final long shortLength = arena.allocateFrom(ValueLayout.JAVA_INT, 100).address();
+            final long shortLength =
+                    arena.allocateFrom(ValueLayout.JAVA_INT, 100).address();
             NativeHash.sealFrames(0, false, sealed, SEALED_LENGTH, 1, 0, shortLength);
             if (!hex(sealedFrame.asSlice(R96_DIGEST_OFFSET, 2 * DIGEST_LENGTH)).equals(R96 + BLAKE3)) {
                 return "short frame";

@@ -51,7 +51,8 @@ final class LedgerSignalsTest extends LedgerNodes {
                 assertTrue(next > height);
                 height = next;
                 if (i % 10 == 0) {
-                    drivers.forEach(DriverTurns::wake); // only the driver's own thread tells its clients that it is alive
+                    drivers.forEach(
+                            DriverTurns::wake); // only the driver's own thread tells its clients that it is alive
                 }
             }
         } finally {

@@ -132,7 +132,7 @@ public final class ClientSession extends Session {
 
     private Subscription subscribe(final String channel, final int streamId) {
         return own(ChannelKeys.addSubscription(
-                        context.aeron(), connection == null ? channel : ChannelKeys.receive(channel), streamId));
+                context.aeron(), connection == null ? channel : ChannelKeys.receive(channel), streamId));
     }
 
     /** Returns a stream id that differs between the clients of one driver, so that each reads only its own replies. */

@@ -495,9 +495,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     final ExclusivePublication publish(final String channel, final int streamId) {
         final String routed = path == null ? channel : path.channel(channel);
         return ChannelKeys.addPublication(
-                        context.aeron(),
-                        connection == null ? routed : ChannelKeys.sendTo(routed, connection.peer()),
-                        streamId);
+                context.aeron(), connection == null ? routed : ChannelKeys.sendTo(routed, connection.peer()), streamId);
     }
 
     /** Returns an image if it comes from the peer, otherwise null. All trusted nodes can send to an encrypted socket. */

@@ -110,7 +110,7 @@ public final class SessionServer implements AutoCloseable {
 
     private Subscription subscribe(final String channel, final int streamId) {
         return ChannelKeys.addSubscription(
-                        context.aeron(), listener == null ? channel : ChannelKeys.receive(channel), streamId);
+                context.aeron(), listener == null ? channel : ChannelKeys.receive(channel), streamId);
     }
 
     /**

@@ -164,7 +164,8 @@ final class CommitSignalsTest {
     private void startEmbeddedSites() throws IOException {
         final LatticePlane a = own(LatticePlane.launch());
         final LatticePlane b = own(LatticePlane.launch());
-        drivers.addAll(List.of(DriverTurns.of(a.driver().aeron()), DriverTurns.of(b.driver().aeron())));
+        drivers.addAll(List.of(
+                DriverTurns.of(a.driver().aeron()), DriverTurns.of(b.driver().aeron())));
         own(Site.builder(folder.resolve("home-a")).plane(a).keys(keysA).listen("127.0.0.1:" + port).stream(original)
                 .create(true)
                 .start());

@@ -368,8 +368,8 @@ final class ReplicatedLogTest extends Sites {
         for (final Cursor cursor : cursors) { // a copy finds its journal, and asks for the watermark, by timers
             assertEquals(List.of("second"), take(cursor, 1));
         }
-        Turns.until(() ->
-                planes.stream().allMatch(plane -> DriverTurns.of(plane.driver().aeron()).isSignalled()));
+        Turns.until(() -> planes.stream()
+                .allMatch(plane -> DriverTurns.of(plane.driver().aeron()).isSignalled()));
         Timers.prolong(TimeUnit.HOURS.toNanos(1));
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (long i = 2; i <= 100; i++) {

@@ -72,7 +72,8 @@ public abstract sealed class EncryptedEndpoint implements AutoCloseable permits 
             throws IOException {
         CipherWarmUp.start();
         this.plane = plane;
-        final NodeAddress address = listens ? NodeAddress.toListen(text, plane::doWork) : NodeAddress.ofPeer(text, keys);
+        final NodeAddress address =
+                listens ? NodeAddress.toListen(text, plane::doWork) : NodeAddress.ofPeer(text, keys);
         final int features = PeerConnection.featuresOfProperties();
         final StreamConnection.Owner owner = new ConnectionOwner();
         inbound = new InboundSessions(
@@ -88,7 +89,8 @@ public abstract sealed class EncryptedEndpoint implements AutoCloseable permits 
                 ChannelKeys.receive(listens ? address.channel() : anyPort(server)), plane.context());
         connection = listens
                 ? null
-                : add(new StreamConnection(plane.keys(), server == null ? 0 : features, address, server, inbound, owner));
+                : add(new StreamConnection(
+                        plane.keys(), server == null ? 0 : features, address, server, inbound, owner));
         try {
             socket = plane.client.call(
                     () -> ChannelKeys.addSubscription(plane.aeron, channel, new SecureRandom().nextInt()));
@@ -354,7 +356,9 @@ public abstract sealed class EncryptedEndpoint implements AutoCloseable permits 
         AeronClients.withoutInterrupt(() -> {
             try {
                 inbound.close();
-                connections.values().forEach(each -> inbound.positions(each.peer()).forEach(each::send));
+                connections
+                        .values()
+                        .forEach(each -> inbound.positions(each.peer()).forEach(each::send));
                 outbound.close(losses);
             } finally {
                 hangUp();

@@ -199,7 +199,8 @@ public final class FrameSubscription implements AutoCloseable {
                 reader = Thread.currentThread();
             }
             hasAdvanced = false;
-            final boolean receivesFirst = poller.equals(controlledOne); // a second attempt would repeat an aborted frame
+            final boolean receivesFirst =
+                    poller.equals(controlledOne); // a second attempt would repeat an aborted frame
             if (receivesFirst) {
                 turns.receive();
             }
@@ -304,7 +305,8 @@ public final class FrameSubscription implements AutoCloseable {
         leaving.addAll(gone); // first, so that other threads find each image
         images = current.toArray(FrameImage[]::new);
         for (final FrameImage image : gone) {
-            if (!image.findHole(client, knownEnds.applyAsLong(image.sessionId()))) { // otherwise the loss would be reported twice
+            if (!image.findHole(
+                    client, knownEnds.applyAsLong(image.sessionId()))) { // otherwise the loss would be reported twice
                 formerEnds.putLast(image.publisherKey(), image.endSequence());
             }
         }

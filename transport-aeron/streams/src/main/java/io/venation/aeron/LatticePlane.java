@@ -259,7 +259,9 @@ public final class LatticePlane implements AutoCloseable {
     private <T extends AutoCloseable> T publishMessages(
             final String channel, final int streamId, final Function<MessageOutlet, T> opener) {
         return publish(
-                channel, streamId, (publication, counters) -> adopt(new SingleOutlet(this, publication, counters), opener));
+                channel,
+                streamId,
+                (publication, counters) -> adopt(new SingleOutlet(this, publication, counters), opener));
     }
 
     /** Opens a publication on an outlet that has its own streams. */
@@ -395,7 +397,13 @@ public final class LatticePlane implements AutoCloseable {
             final VerifyPool pool =
                     hasMessages || context.verifyWorkers() == 0 ? null : new VerifyPool(context.verifyWorkers());
             final FrameSubscription frames = new FrameSubscription(
-                    subscription, image -> open(image, hasMessages, pool, counters), pool, counters, policy, client, turns);
+                    subscription,
+                    image -> open(image, hasMessages, pool, counters),
+                    pool,
+                    counters,
+                    policy,
+                    client,
+                    turns);
             subscriptions.removeIf(FrameSubscription::isClosed);
             subscriptions.add(frames);
             return frames;

@@ -79,8 +79,8 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
      *     PlaneContext#isOpen()} is false.
      */
     public void addDestination(final String destination) {
-        client.run(() ->
-                outlet.publication().addDestination(new ChannelPolicy(context.isOpen()).destination(channel(), destination)));
+        client.run(() -> outlet.publication()
+                .addDestination(new ChannelPolicy(context.isOpen()).destination(channel(), destination)));
     }
 
     /**

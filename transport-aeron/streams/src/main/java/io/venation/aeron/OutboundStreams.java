@@ -41,7 +41,12 @@ final class OutboundStreams {
     private final Runnable wake;
     /** Calls the handlers in order on another thread, so that they can block or throw without stopping the connections. */
     private final Executor events = new ThreadPoolExecutor(
-            0, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Thread.ofVirtual().factory());
+            0,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofVirtual().factory());
 
     /** The sessions of the publications that go to one peer. */
     private final List<OutboundSession> direct = new CopyOnWriteArrayList<>();
@@ -290,7 +295,9 @@ final class OutboundStreams {
                     return false;
                 }
                 if (session.tryJoin(
-                        plane.client, context.mtuLength(), channel -> plane.addAeronPublication(channel, outlet.streamId))) {
+                        plane.client,
+                        context.mtuLength(),
+                        channel -> plane.addAeronPublication(channel, outlet.streamId))) {
                     receiver = outlet.add(session.publication());
                     heardNs = System.nanoTime();
                     if (receiver != null) {

@@ -94,7 +94,9 @@ public record Permission(Kind kind, String object) {
             case SEND, DELETE, OWNERS, HARD_LINKS -> directoryDefect(kind, object);
             case READ, PROMOTE -> PermittedStream.defect(object);
             case PUBLISH, SUBSCRIBE ->
-                isStreamId(object) ? null : "must be " + kind.text + ": and a stream id, for example " + kind.text("10");
+                isStreamId(object)
+                        ? null
+                        : "must be " + kind.text + ": and a stream id, for example " + kind.text("10");
             case STORE_READ, STORE_WRITE, MEMBER, OPERATE -> object.isEmpty() ? null : "must be " + kind.text;
         };
     }

@@ -156,7 +156,8 @@ final class EncryptedExampleTest {
             final MessagePublication answers = receiver.addAnswerPublication(sessionId, 11);
             // end
             // begin publishers
-            orders.onPublisher((session, isConnected) -> log(receiver.sender(session) + (isConnected ? " came" : " went")));
+            orders.onPublisher(
+                    (session, isConnected) -> log(receiver.sender(session) + (isConnected ? " came" : " went")));
             // end
             assertTrue(answers.offer(text, 0, text.capacity()) > 0);
             assertEquals(1, confirmations.poll(handler, 1, Duration.ofMinutes(1)));

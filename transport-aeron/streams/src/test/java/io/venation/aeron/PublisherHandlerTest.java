@@ -53,7 +53,8 @@ final class PublisherHandlerTest {
                 Turns.until(() -> in.poll(frames.each, 1) == 1);
                 assertTrue(out.offer(data, 0, 8) > 0);
             }
-            in.onPublisher((_, isConnected) -> events.add(isConnected + " after " + frames.take().size()));
+            in.onPublisher((_, isConnected) ->
+                    events.add(isConnected + " after " + frames.take().size()));
             while (events.size() < 2) { // the end of the publisher ends the sleep
                 in.poll(frames.each, 1, Duration.ofHours(1));
             }

@@ -381,7 +381,8 @@ final class SeveralReceiversTest {
         assertTrue(answers.offer(message, 0, 1) > 0);
         Turns.until(() -> orders.poll((_, _, _, header) -> assertEquals("a", feed.sender(header.sessionId())), 1) > 0);
         assertTrue(answers.offer(message, 0, 1) > 0);
-        final String loss = assertThrows(UncheckedIOException.class, receiver::close).getMessage();
+        final String loss =
+                assertThrows(UncheckedIOException.class, receiver::close).getMessage();
         assertTrue(loss.contains("stream 11 can be lost"), loss);
     }
 

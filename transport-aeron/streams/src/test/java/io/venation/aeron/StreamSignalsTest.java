@@ -135,7 +135,9 @@ final class StreamSignalsTest {
         return List.of(
                 lane(a.addMessagePublication(channel, MESSAGES), b.addMessageSubscription(channel, MESSAGES)),
                 lane(a.addPublication(channel, FRAMES), b.addSubscription(channel, FRAMES)),
-                lane(a.addExclusiveMessagePublication(channel, EXCLUSIVE), b.addMessageSubscription(channel, EXCLUSIVE)));
+                lane(
+                        a.addExclusiveMessagePublication(channel, EXCLUSIVE),
+                        b.addMessageSubscription(channel, EXCLUSIVE)));
     }
 
     private List<Lane> encryptedLanes(final LatticePlane a, final LatticePlane b, final Path folder) throws Exception {

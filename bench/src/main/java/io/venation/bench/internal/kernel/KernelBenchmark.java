@@ -30,7 +30,8 @@ import org.openjdk.jmh.annotations.State;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class KernelBenchmark {
     /** Algorithm to measure: the label of a {@code Workload}. */
-    @Param({"blake3", "blake3-keyed", "sha3", "r96", "seal", "seal-short", "seal-chain", "receipt-ids", "receipt-chain"})
+    @Param({"blake3", "blake3-keyed", "sha3", "r96", "seal", "seal-short", "seal-chain", "receipt-ids", "receipt-chain"
+    })
     public String algorithm;
 
     /** Implementation to measure: native (C), vector (Vector API) or scalar (plain Java). */

@@ -61,8 +61,10 @@ final class GuardTest {
         final Guard guard = new Guard("unknown", UNKNOWN_ISA);
         final double[] sleeping = {112 / 230.0, 112 / 230.0, 112 / 230.0};
         final double[] disturbed = {112 / 3_000.0, 112 / 67.0, 112 / 900.0};
-        assertFalse(guard.check(_ -> Map.of(Guard.ROUND_TRIP, sleeping)).getFirst().isOk());
-        assertTrue(guard.check(_ -> Map.of(Guard.ROUND_TRIP, disturbed)).getFirst().isOk());
+        assertFalse(
+                guard.check(_ -> Map.of(Guard.ROUND_TRIP, sleeping)).getFirst().isOk());
+        assertTrue(
+                guard.check(_ -> Map.of(Guard.ROUND_TRIP, disturbed)).getFirst().isOk());
     }
 
     @Test

@@ -1,18 +1,18 @@
 package io.venation.link.internal.read;
 
+import io.venation.internal.CallGate;
+import io.venation.internal.Timers;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.link.internal.peer.OwnSite;
-import io.venation.internal.CallGate;
-import io.venation.internal.Timers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides where a reader stops: at the {@link Watermark}, unless it asks for all stored frames. A copy that no link has given an id

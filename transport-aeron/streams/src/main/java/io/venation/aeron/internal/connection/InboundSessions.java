@@ -88,7 +88,8 @@ public final class InboundSessions implements PeerConnection.Server {
         try {
             final T opened = opener.get();
             final Reader reader = readerOf.apply(opened);
-            targets.put(streamId, new Target(type, opened, reader.subscription, reader.deliveries, new AtomicBoolean()));
+            targets.put(
+                    streamId, new Target(type, opened, reader.subscription, reader.deliveries, new AtomicBoolean()));
             return opened;
         } catch (final RuntimeException e) {
             targets.remove(streamId);

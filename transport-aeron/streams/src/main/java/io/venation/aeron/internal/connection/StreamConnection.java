@@ -268,7 +268,9 @@ public final class StreamConnection extends PeerConnection {
     public void onEnd(final String reason, final boolean isTemporary) {
         super.onEnd(reason, isTemporary);
         awaitsFarewell = false;
-        if (reason != null && end == null && (address == null || !inbound.wishes().isEmpty())) {
+        if (reason != null
+                && end == null
+                && (address == null || !inbound.wishes().isEmpty())) {
             owner.report(PrintableText.of(reason));
         }
         onGone(reason == null ? "the connection to " + name() + " is closed" : PrintableText.of(reason));

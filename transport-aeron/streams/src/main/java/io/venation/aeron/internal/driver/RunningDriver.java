@@ -235,7 +235,8 @@ public final class RunningDriver implements AutoCloseable {
                         dataTurn = DriverInternals.DataTurn.of(((AgentRunner) runner).agent(), nanoClock);
                         return threads.newDriverThread(runner);
                     })
-                    .sharedIdleStrategy(receiving(context, this::runLines, usesSockets -> runAsGuest(context, usesSockets)));
+                    .sharedIdleStrategy(
+                            receiving(context, this::runLines, usesSockets -> runAsGuest(context, usesSockets)));
         }
         return context.sharedNetworkIdleStrategy(receiving(context, this::runLines, null))
                 .senderIdleStrategy(new WorkingIdleStrategy(pacing::onTurn, DriverIdleStrategy.of(settings.idle())))

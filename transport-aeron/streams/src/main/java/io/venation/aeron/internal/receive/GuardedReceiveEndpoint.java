@@ -553,7 +553,9 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             refuse(source, "the stream belongs to another address");
             return;
         }
-        if (image == null && DriverIdleStrategy.turnsOf(context) instanceof final DriverTurns turns && turns.isGuest()) {
+        if (image == null
+                && DriverIdleStrategy.turnsOf(context) instanceof final DriverTurns turns
+                && turns.isGuest()) {
             final SetupFlyweight copy = HeldSetups.copyOf(header); // Aeron would create the image's file in this call
             turns.defer(() -> {
                 if (!isClosed && (!hasDestinationControl() || hasDestination(transportIndex))) {

@@ -85,8 +85,8 @@ final class DriverTurnsTest {
             final Subscription subscription = receiver.aeron().addSubscription(channel, 1);
             final Publication publication = sender.aeron().addPublication(channel, 1);
             final IdleStrategy agent = receiver.newIdleStrategy();
-            Turns.until(() ->
-                    publication.isConnected() && DriverTurns.of(receiver.aeron()).isSignalled());
+            Turns.until(() -> publication.isConnected()
+                    && DriverTurns.of(receiver.aeron()).isSignalled());
             for (int i = 0; i < 10; i++) { // this thread takes the sockets, and then never returns to them
                 agent.idle(0);
             }

@@ -121,7 +121,8 @@ public abstract class TuneStreamCommand implements Callable<Integer> {
         choices.put(Key.BATCH, List.of("4", "8", "16"));
         final boolean maySpin = Runtime.getRuntime().availableProcessors() > 2; // a dedicated driver takes two cores
         choices.put(
-                Key.IDLE, maySpin ? List.of("backoff", "sleep", "yield", "spin") : List.of("backoff", "sleep", "yield"));
+                Key.IDLE,
+                maySpin ? List.of("backoff", "sleep", "yield", "spin") : List.of("backoff", "sleep", "yield"));
         choices.put(Key.THREADS, List.of("shared", "shared-network", "dedicated"));
         try {
             return new ProfileSearch(

@@ -46,7 +46,8 @@ final class ProfileCommandTest {
     @Test
     void shouldMeasureBothTransports() throws Exception {
         assertTrue(StreamSpeed.measure(Profile.named("small"), true, 1_000_000) > 0);
-        assertTrue(StreamSpeed.measure(Profile.named("low-latency").with(Profile.Key.IDLE, "yield"), false, 1_000_000) > 0);
+        assertTrue(StreamSpeed.measure(Profile.named("low-latency").with(Profile.Key.IDLE, "yield"), false, 1_000_000)
+                > 0);
     }
 
     @Test
