@@ -52,7 +52,7 @@ public final class MessageSender {
     private static final long BURST_LIMIT_NS = 20_000;
 
     /** Under full load, bytes arrive faster than this, so the batches still fill. */
-    private static final long WAIT_NS_PER_BYTE = 8;
+    private static final long WAIT_NS_PER_BYTE = 2;
     /** A longer batch waits for the agent, so that offers under load read no clock. */
     private static final int WAITING_LIMIT = 8 * 1024;
 

@@ -69,6 +69,8 @@ public final class RunningDriver implements AutoCloseable {
     private final NanoClock nanoClock;
     private final EpochClock epochClock;
     private final DriverWatch watch;
+    private final int bufferLength = SocketBuffers.grantedReceiveBytes(
+            SystemUtil.getSizeAsInt(Configuration.SOCKET_RCVBUF_LENGTH_PROP_NAME, SocketBuffers.WANTED_BYTES));
     /** Null if Aeron hides it. */
     private final RingBuffer commands;
     /** What a guest runs. It is set before the thread of the driver starts. */
@@ -91,7 +93,7 @@ public final class RunningDriver implements AutoCloseable {
         try {
             final ChannelNodes nodes = settings.nodes();
             final long freeBytes = Files.getFileStore(directory.getParent()).getUsableSpace();
-            turns = new DriverTurns(own(new SocketWait()), System::nanoTime);
+            turns = new DriverTurns(own(new SocketWait()), System::nanoTime, bufferLength);
             turns.hasStrangers(settings.plane() == null ? nodes == null : named != null);
             paths = own(new NetworkPaths(directory.toString(), nanoClock, turns::wake));
             pacing = new SendPacing(settings.options(), settings.keys(), nodes, paths);
@@ -176,8 +178,6 @@ public final class RunningDriver implements AutoCloseable {
     }
 
     private MediaDriver.Context context(final boolean isNamed) {
-        final int bufferLength = SocketBuffers.grantedReceiveBytes(
-                SystemUtil.getSizeAsInt(Configuration.SOCKET_RCVBUF_LENGTH_PROP_NAME, SocketBuffers.WANTED_BYTES));
         final MediaDriver.Context context = new MediaDriver.Context()
                 .aeronDirectoryName(directory.toString())
                 .threadingMode(settings.threadingMode())

@@ -136,11 +136,10 @@ public final class DriverIdleStrategy implements IdleStrategy {
     }
 
     private void sleep() {
-        final long batchNs = times.batchNs();
         if (!turns.isSignalled() && !arrivals.hasLine()) {
             ofProfile.idle();
-        } else if (!turns.isSignalled() || needsTimer || batchNs > 0) {
-            Sleeper.current().park(Math.max(batchNs, SleepTimes.SHORT_NS));
+        } else if (!turns.isSignalled() || needsTimer) {
+            Sleeper.current().park(Math.max(times.batchNs(), SleepTimes.SHORT_NS));
         } else {
             turns.awaitSignal();
         }

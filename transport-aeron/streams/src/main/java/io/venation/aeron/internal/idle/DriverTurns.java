@@ -29,6 +29,9 @@ public final class DriverTurns {
     /** The driver's thread does the rest. */
     private static final int TURN_LIMIT = 16;
 
+    /** With a core of its own, the driver's thread takes over bulk data. Without one, it would only interrupt the guests. */
+    private static final boolean HAS_SPARE_CORE = Runtime.getRuntime().availableProcessors() >= 4;
+
     /** By the directory of the driver. */
     private static final Map<String, DriverTurns> DRIVERS = new ConcurrentHashMap<>();
 
@@ -66,9 +69,14 @@ public final class DriverTurns {
 
     private volatile boolean hasStrangers = true;
 
-    public DriverTurns(final SocketWait sockets, final NanoClock clock) {
+    /**
+     * Creates the turns of a driver that has not started.
+     *
+     * @param bufferLength of its receiving sockets.
+     */
+    public DriverTurns(final SocketWait sockets, final NanoClock clock, final int bufferLength) {
         this.sockets = sockets;
-        times = new SleepTimes(clock);
+        times = new SleepTimes(clock, HAS_SPARE_CORE ? 0 : bufferLength / 2);
     }
 
     /** Returns the turns of a client's driver, or null if that runs in another process. */
@@ -170,6 +178,8 @@ public final class DriverTurns {
         } else if (hadGuest) {
             waiters.wakeOne(Waiter.ALL);
             own.park(Math.min(times.backupNs(), Math.max(times.timerNs(), SleepTimes.SELECT_NS)));
+        } else if (times.batchNs() > 0) {
+            own.park(times.batchNs());
         } else {
             select(own, Timers.ns(times.timerNs()));
         }
@@ -179,6 +189,11 @@ public final class DriverTurns {
     public void send() {
         if (driver != null) {
             hasOffer = true;
+            if (HAS_SPARE_CORE && times.backupNs() <= SleepTimes.SELECT_NS) {
+                wake();
+                return;
+            }
+            visit();
             sendOffers();
             if (isResting) {
                 isResting = false;

@@ -26,8 +26,10 @@ final class SleepTimes {
     private static final long CHANGE_NS = TimeUnit.MILLISECONDS.toNanos(75);
 
     private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** Half of a socket buffer of the default size. A period also ends after eight times as much. */
-    private static final int BUFFER_BYTES = 125_000;
+    /** A period also ends after so many bytes, so that the timers follow a burst. */
+    private static final int PERIOD_BYTES = 1_000_000;
+    /** Half of a socket buffer of the default size. */
+    private static final int BATCH_BYTES = 125_000;
 
     /** A pause for a batch takes this part of the round trip at {@link #BATCH_RATE}. */
     private static final int ROUND_TRIP_DIVISOR = 20;
@@ -39,6 +41,7 @@ final class SleepTimes {
     private static final long SLACK_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private final NanoClock clock;
+    private final int backupBytes;
 
     private volatile long workNs;
     private volatile long changeNs;
@@ -49,7 +52,9 @@ final class SleepTimes {
     private long periodStartNs;
     private long periodBytes;
 
-    SleepTimes(final NanoClock clock) {
+    /** Creates the timers of a driver whose thread looks at the sockets before so many bytes have arrived. */
+    SleepTimes(final NanoClock clock, final int backupBytes) {
+        this.backupBytes = Math.max(backupBytes, BATCH_BYTES);
         this.clock = clock;
         workNs = clock.nanoTime();
         changeNs = workNs;
@@ -76,7 +81,7 @@ final class SleepTimes {
     /** Adds the bytes that a turn has sent and received. Returns whether the caller should end the period with {@link #measure}. */
     boolean add(final long bytes) {
         periodBytes += bytes;
-        return periodBytes >= 8L * BUFFER_BYTES || clock.nanoTime() - periodStartNs >= PERIOD_NS;
+        return periodBytes >= PERIOD_BYTES || clock.nanoTime() - periodStartNs >= PERIOD_NS;
     }
 
     /**
@@ -94,13 +99,13 @@ final class SleepTimes {
             isChanging = false;
         }
         final long formerNs = backupNs;
-        final long fullNs = (long) Math.clamp(BUFFER_BYTES / rate, SHORT_NS, LONGEST_BACKUP_NS);
+        final long fullNs = (long) Math.max(BATCH_BYTES / rate, SHORT_NS);
         final long shareNs = Math.max(lineNs, SHORTEST_ROUND_TRIP_NS) / ROUND_TRIP_DIVISOR;
         final long limitNs = Math.min(fullNs, Math.clamp(shareNs, SHORT_NS, SELECT_NS));
         final long pauseNs = (long) Math.min(limitNs, Math.min(shareNs, SELECT_NS) * rate / BATCH_RATE);
         batchNs = pauseNs < SLACK_NS ? 0 : pauseNs;
-        backupNs = fullNs;
-        return fullNs < formerNs / 2;
+        backupNs = (long) Math.clamp(backupBytes / rate, SHORT_NS, LONGEST_BACKUP_NS);
+        return backupNs < formerNs / 2;
     }
 
     /**

@@ -46,7 +46,7 @@ final class DriverIdleStrategyTest {
         final MediaDriver.Context context = new MediaDriver.Context().systemCounters(counters);
         final AtomicLong signalled = new AtomicLong();
         try (SocketWait wait = new SocketWait()) {
-            final DriverTurns turns = new DriverTurns(wait, new CachedNanoClock());
+            final DriverTurns turns = new DriverTurns(wait, new CachedNanoClock(), 0);
             turns.add(events -> signalled.getAndSet(events) != 0);
             counters.get(SystemCounterDescriptor.BYTES_RECEIVED).getAndAdd(100);
             new DriverIdleStrategy(new OnePath(), turns, context, () -> false, _ -> 0, Profile.Idle.SLEEP).idle(0);

@@ -47,7 +47,7 @@ final class DriverTurnsTest {
         };
         try (SocketWait sockets = new SocketWait();
                 ExecutorService threads = Executors.newCachedThreadPool()) {
-            final DriverTurns turns = new DriverTurns(sockets, System::nanoTime);
+            final DriverTurns turns = new DriverTurns(sockets, System::nanoTime, 0);
             final Future<?> own = threads.submit(() -> {
                 turns.admitGuests(driver);
                 while (!isClosed.get()) {

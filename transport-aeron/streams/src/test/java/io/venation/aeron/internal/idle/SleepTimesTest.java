@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class SleepTimesTest {
     private final CachedNanoClock clock = new CachedNanoClock();
-    private final SleepTimes times = new SleepTimes(clock);
+    private final SleepTimes times = new SleepTimes(clock, 250_000);
 
     private boolean passSecond(final long megabits, final long roundTripUs) {
         clock.advance(TimeUnit.SECONDS.toNanos(1));
@@ -47,7 +47,7 @@ final class SleepTimesTest {
         assertFalse(passSecond(1, 0));
         assertEquals(SleepTimes.LONGEST_BACKUP_NS, times.backupNs());
         assertTrue(passSecond(1_000, 0), "the driver's thread must wake up");
-        assertEquals(1_000_000, times.backupNs());
+        assertEquals(2_000_000, times.backupNs());
         assertFalse(passSecond(1_000, 0));
     }
 

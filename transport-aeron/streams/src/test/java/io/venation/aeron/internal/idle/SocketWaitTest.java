@@ -73,7 +73,7 @@ final class SocketWaitTest {
     void shouldWakeForADatagramAndFreeThePortOfAClosedSocket() throws IOException {
         try (SocketWait wait = new SocketWait()) {
             final MediaDriver.Context context = new MediaDriver.Context();
-            final DriverTurns turns = new DriverTurns(wait, System::nanoTime);
+            final DriverTurns turns = new DriverTurns(wait, System::nanoTime, 0);
             context.sharedIdleStrategy(new WorkingIdleStrategy(
                     () -> 0, new DriverIdleStrategy(null, turns, context, () -> false, _ -> 0, Profile.Idle.SLEEP)));
             final SocketAddress address;
