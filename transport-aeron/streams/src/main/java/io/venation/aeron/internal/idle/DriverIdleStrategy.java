@@ -176,7 +176,7 @@ public final class DriverIdleStrategy implements IdleStrategy {
         // An endpoint processes the datagrams of a network path itself, so Aeron reports no work for them.
         final boolean hasWorked = workCount > 0 || receivedLength > 0;
         if (hasWorked && (receivedLength > 0 || sentLength == 0)) { // a turn that has only sent gives nobody work
-            turns.signal(arrivals.takeStreams() | Waiter.OTHER);
+            turns.signal(arrivals.takeStreams() | (times.isBulk() ? 0 : Waiter.OTHER));
         }
         if (sentLength + receivedLength > CONTROL_BYTES) {
             times.onWork();

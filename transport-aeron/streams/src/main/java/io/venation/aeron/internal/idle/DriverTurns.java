@@ -189,7 +189,7 @@ public final class DriverTurns {
     public void send() {
         if (driver != null) {
             hasOffer = true;
-            if (HAS_SPARE_CORE && times.backupNs() <= SleepTimes.SELECT_NS) {
+            if (HAS_SPARE_CORE && times.isBulk()) {
                 wake();
                 return;
             }
@@ -307,13 +307,22 @@ public final class DriverTurns {
     /** Sends what the calling thread has offered in the work of an agent, and wakes the other agents. The agent itself sleeps on. */
     public void onWork(final Sleeper agent) {
         times.onWork();
-        send();
-        waiters.wake(Waiter.OTHER, agent); // streams in shared memory pass no driver
+        if (!times.isBulk()) {
+            send();
+            waiters.wake(Waiter.OTHER, agent); // streams in shared memory pass no driver
+        }
     }
 
-    /** Returns a strategy that never spins, for any number of agents that use Aeron's own API. */
+    /**
+     * Returns a strategy that never spins, for any number of agents that use Aeron's own API. They leave bulk data to the driver's thread,
+     * because they hash and store it faster in long runs.
+     */
     public IdleStrategy newAgentStrategy() {
         return new Sleep(waiters, () -> onWork(null), () -> {
+            if (times.isBulk()) {
+                Sleeper.current().park(times.batchNs());
+                return;
+            }
             await(Long.MAX_VALUE);
             if (!sockets.isTaken()) {
                 waiters.wakeOne(~Waiter.OTHER); // another agent would pass the sockets back at once

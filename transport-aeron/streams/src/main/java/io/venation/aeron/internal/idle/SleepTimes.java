@@ -31,12 +31,14 @@ final class SleepTimes {
     /** Half of a socket buffer of the default size. */
     private static final int BATCH_BYTES = 125_000;
 
-    /** A pause for a batch takes this part of the round trip at {@link #BATCH_RATE}. */
-    private static final int ROUND_TRIP_DIVISOR = 20;
-    /** 20 Mbit/s, in bytes per nanosecond. */
-    private static final double BATCH_RATE = 0.0025;
-    /** For lines that are shorter, or not measured. */
-    private static final long SHORTEST_ROUND_TRIP_NS = TimeUnit.MICROSECONDS.toNanos(80);
+    /** On a line with this round trip, a pause for a batch can take {@link #SELECT_NS}. */
+    private static final double LONG_LINE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** At this rate, the pause has its full length on a long line: 20 Mbit/s, in bytes per nanosecond. */
+    private static final double LONG_LINE_RATE = 0.0025;
+    /** The same for a short line: 400 Mbit/s. */
+    private static final double SHORT_LINE_RATE = 0.05;
+    /** 800 Mbit/s. */
+    private static final double BULK_RATE = 0.1;
     /** The system prolongs each sleep by about this time. */
     private static final long SLACK_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
@@ -46,6 +48,7 @@ final class SleepTimes {
     private volatile long workNs;
     private volatile long changeNs;
     private volatile boolean isChanging = true;
+    private volatile boolean isBulk;
     private volatile long batchNs;
     private volatile long backupNs = LONGEST_BACKUP_NS;
 
@@ -88,7 +91,7 @@ final class SleepTimes {
      * Ends a period.
      *
      * @param lineNs the round trip of the shortest line; 0 if there is no line, or one that is not measured yet.
-     * @return whether the driver's thread is sleeping for much too long.
+     * @return whether the driver's thread must choose its sleep again.
      */
     boolean measure(final long lineNs) {
         final long nowNs = clock.nanoTime();
@@ -98,14 +101,21 @@ final class SleepTimes {
         if (isChanging && nowNs - changeNs >= CHANGE_NS) {
             isChanging = false;
         }
-        final long formerNs = backupNs;
-        final long fullNs = (long) Math.max(BATCH_BYTES / rate, SHORT_NS);
-        final long shareNs = Math.max(lineNs, SHORTEST_ROUND_TRIP_NS) / ROUND_TRIP_DIVISOR;
-        final long limitNs = Math.min(fullNs, Math.clamp(shareNs, SHORT_NS, SELECT_NS));
-        final long pauseNs = (long) Math.min(limitNs, Math.min(shareNs, SELECT_NS) * rate / BATCH_RATE);
+        final double share = Math.min(1, lineNs / LONG_LINE_NS);
+        final double limitNs = Math.max(SHORT_NS, Math.min(share * SELECT_NS, BATCH_BYTES / rate));
+        final double fullRate = Math.min(SHORT_LINE_RATE, LONG_LINE_RATE / (share * share));
+        final long pauseNs = (long) (limitNs * Math.min(1, rate / fullRate));
         batchNs = pauseNs < SLACK_NS ? 0 : pauseNs;
+        final long formerNs = backupNs;
+        final boolean wasBulk = isBulk;
         backupNs = (long) Math.clamp(backupBytes / rate, SHORT_NS, LONGEST_BACKUP_NS);
-        return backupNs < formerNs / 2;
+        isBulk = rate >= BULK_RATE;
+        return backupNs < formerNs / 2 || isBulk != wasBulk;
+    }
+
+    /** Returns whether so much data moves that a hand-over to the driver's thread no longer matters for its delay. */
+    boolean isBulk() {
+        return isBulk;
     }
 
     /**

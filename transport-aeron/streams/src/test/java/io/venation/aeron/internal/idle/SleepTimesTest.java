@@ -23,7 +23,7 @@ final class SleepTimesTest {
 
     /** A slow stream and a short line must keep their latency, and a fast line would overflow the socket buffer. */
     @ParameterizedTest
-    @CsvSource({"400, 80000, 1000", "0, 80000, 0", "100, 100, 0", "5000, 0, 200", "5000, 80000, 200"})
+    @CsvSource({"400, 80000, 1000", "0, 80000, 0", "50, 2000, 0", "5000, 0, 200", "5000, 80000, 200"})
     void shouldPauseLongerForMuchDataOnALongLine(final long megabits, final long roundTripUs, final long pauseUs) {
         passSecond(megabits, roundTripUs);
         assertEquals(pauseUs * 1_000, times.batchNs());
