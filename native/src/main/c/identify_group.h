@@ -18,8 +18,11 @@ struct r96_work {
 
 static __attribute__((noinline)) void compress8_and_pairs(struct pass8 *pass, uint32_t flags, struct pairs *pairs)
 {
-#define PAIRS_BEFORE(step) (STEP_PAIRS * (step) / COMPRESSION_STEPS)
-#define BESIDE(step) count_pairs(pairs, PAIRS_BEFORE(step), PAIRS_BEFORE(step + 1) - PAIRS_BEFORE(step))
+#define QUADS_BEFORE(step) (STEP_QUADS * (step) / COMPRESSION_STEPS)
+#define BESIDE(step)                                                                                                   \
+    if (QUADS_BEFORE(step) != QUADS_BEFORE(step + 1)) {                                                                \
+        count_quad(pairs, QUADS_BEFORE(step));                                                                         \
+    }
     COMPRESS8(flags);
 #undef BESIDE
 }

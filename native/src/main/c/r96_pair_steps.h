@@ -127,8 +127,9 @@ int next_pairs(struct pairs *pairs)
 void finish_pairs(struct pairs *pairs)
 {
     while (next_pairs(pairs)) {
-        for (int first = 0; first < STEP_PAIRS; first += 16) {
-            count_pairs(pairs, first, 16);
+#pragma GCC unroll 4
+        for (int quad = 0; quad < STEP_QUADS; quad++) {
+            count_quad(pairs, quad);
         }
     }
 }

@@ -11,9 +11,11 @@
 #ifndef VENATION_R96_PAIRS_H
 #define VENATION_R96_PAIRS_H
 
+#include <string.h>
+
 #include "kernels.h"
 
-enum { STEP_LENGTH = 512, STEP_PAIRS = STEP_LENGTH / 2, SPARE_ROWS = 8 };
+enum { STEP_LENGTH = 512, STEP_PAIRS = STEP_LENGTH / 2, STEP_QUADS = STEP_PAIRS / 4, SPARE_ROWS = 8 };
 
 /* The arguments of r96_histograms_kernel. Unless lengths is NULL, frame i must be zero after lengths[i] bytes. */
 struct pair_job {
@@ -40,13 +42,18 @@ void start_pairs(struct pairs *pairs, const struct pair_job *job);
 /* Returns 1 if the caller must count the STEP_PAIRS pairs of another step, or 0 if all histograms are written. */
 int next_pairs(struct pairs *pairs);
 
-/* Counts some pairs of the current step. */
-ALWAYS_INLINE void count_pairs(struct pairs *pairs, int first, int count)
+/*
+ * Counts the pairs 4 · quad to 4 · quad + 3 of the current step. One load gives all four indices, because a load can
+ * have to wait for the addresses of all earlier stores.
+ */
+ALWAYS_INLINE void count_quad(struct pairs *pairs, int quad)
 {
-    for (int i = 0; i < count; i++) {
-        /* volatile, because a load is cheaper than the extraction from a vector that compilers would use */
-        pairs->table[((volatile uint16_t *)pairs->index)[first + i]]++;
-    }
+    uint64_t four;
+    memcpy(&four, pairs->index + 4 * quad, sizeof four);
+    pairs->table[(uint16_t)four]++;
+    pairs->table[(uint32_t)four >> 16]++;
+    pairs->table[(uint16_t)(four >> 32)]++;
+    pairs->table[four >> 48]++;
 }
 
 /* Counts all remaining steps. */
