@@ -95,6 +95,9 @@ public final class RunningDriver implements AutoCloseable {
             final long freeBytes = Files.getFileStore(directory.getParent()).getUsableSpace();
             turns = new DriverTurns(own(new SocketWait()), System::nanoTime, bufferLength);
             turns.hasStrangers(settings.plane() == null ? nodes == null : named != null);
+            if (nodes != null) {
+                turns.keepTurns();
+            }
             paths = own(new NetworkPaths(directory.toString(), nanoClock, turns::wake));
             pacing = new SendPacing(settings.options(), settings.keys(), nodes, paths);
             final ReceiveMemory memory = new ReceiveMemory(

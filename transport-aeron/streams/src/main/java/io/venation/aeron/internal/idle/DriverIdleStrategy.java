@@ -21,6 +21,8 @@ import org.agrona.concurrent.status.AtomicCounter;
 public final class DriverIdleStrategy implements IdleStrategy {
     /** A turn with more bytes has moved data, and not only heartbeats. */
     private static final int CONTROL_BYTES = 256;
+    /** Most turns before a driver that keeps its turns wakes the agents. */
+    private static final int BURST_LIMIT = 64;
 
     /** The part of a turn that another thread may run. */
     @FunctionalInterface
@@ -45,6 +47,10 @@ public final class DriverIdleStrategy implements IdleStrategy {
     private AtomicCounter sent;
     private AtomicCounter received;
 
+    /** Those that no waiter knows yet. */
+    private long events;
+
+    private int burstTurns;
     private long changeCount;
     private long sentBytes;
     private long receivedBytes;
@@ -176,7 +182,11 @@ public final class DriverIdleStrategy implements IdleStrategy {
         // An endpoint processes the datagrams of a network path itself, so Aeron reports no work for them.
         final boolean hasWorked = workCount > 0 || receivedLength > 0;
         if (hasWorked && (receivedLength > 0 || sentLength == 0)) { // a turn that has only sent gives nobody work
-            turns.signal(arrivals.takeStreams() | (times.isBulk() ? 0 : Waiter.OTHER));
+            events |= arrivals.takeStreams() | (times.isBulk() ? 0 : Waiter.OTHER);
+        }
+        if (events != 0 && (!turns.keepsTurns || !hasWorked || ++burstTurns % BURST_LIMIT == 0)) {
+            turns.signal(events);
+            events = 0;
         }
         if (sentLength + receivedLength > CONTROL_BYTES) {
             times.onWork();
@@ -189,7 +199,7 @@ public final class DriverIdleStrategy implements IdleStrategy {
             changeCount = count;
             turns.onChange();
         }
-        if (times.add(sentLength + receivedLength) && times.measure(arrivals.shortestRoundTripNs())) {
+        if (times.add(turns.keepsTurns ? 0 : sentLength + receivedLength) && times.measure(arrivals.shortestRoundTripNs())) {
             turns.wake();
         }
         return hasWorked;

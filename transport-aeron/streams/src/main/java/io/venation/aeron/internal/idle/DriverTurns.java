@@ -43,6 +43,7 @@ public final class DriverTurns {
 
     final SleepTimes times;
     final SocketWait sockets;
+    boolean keepsTurns;
 
     /** The driver's thread has this lock from its start on, except while it sleeps. So no thread runs a closed driver. */
     private final AtomicBoolean isRunning = new AtomicBoolean(true);
@@ -94,6 +95,14 @@ public final class DriverTurns {
     void admitGuests(final Driver runningDriver) {
         own = Sleeper.current();
         driver = runningDriver;
+    }
+
+    /**
+     * Leaves all turns to the driver's thread, which then wakes the agents after each burst. That is faster for the many agents of a node,
+     * whose archive forces its log after each wake-up. Call this method before the driver starts.
+     */
+    public void keepTurns() {
+        keepsTurns = true;
     }
 
     /** Says whether Aeron's own API can use the driver. Its calls give no signal, so the driver's thread then keeps a short timer. */
@@ -189,7 +198,7 @@ public final class DriverTurns {
     public void send() {
         if (driver != null) {
             hasOffer = true;
-            if (HAS_SPARE_CORE && times.isBulk()) {
+            if (keepsTurns || (HAS_SPARE_CORE && times.isBulk())) {
                 wake();
                 return;
             }
@@ -236,7 +245,9 @@ public final class DriverTurns {
         final Sleeper sleeper = Sleeper.current();
         final long batchNs = times.batchNs();
         final long timerNs = times.timerNs();
-        if (hasRest && tryRun(TURN_LIMIT)) {
+        if (keepsTurns) {
+            sleeper.park(Timers.ns(Math.max(timerNs, 2 * SleepTimes.SELECT_NS)));
+        } else if (hasRest && tryRun(TURN_LIMIT)) {
             sendOffers();
         } else if (batchNs > 0 || times.isChanging() || limitNs < SleepTimes.SELECT_NS) {
             sleeper.park(Math.min(limitNs, batchNs > 0 ? batchNs : SleepTimes.SHORT_NS));
