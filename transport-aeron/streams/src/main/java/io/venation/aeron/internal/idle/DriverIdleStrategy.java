@@ -199,7 +199,8 @@ public final class DriverIdleStrategy implements IdleStrategy {
             changeCount = count;
             turns.onChange();
         }
-        if (times.add(turns.keepsTurns ? 0 : sentLength + receivedLength) && times.measure(arrivals.shortestRoundTripNs())) {
+        if (times.add(turns.keepsTurns ? 0 : sentLength + receivedLength)
+                && times.measure(arrivals.shortestRoundTripNs())) {
             turns.wake();
         }
         return hasWorked;
