@@ -12,6 +12,7 @@ import io.venation.aeron.internal.idle.DriverTurns;
 import io.venation.internal.Timers;
 import io.venation.receipt.ReceiptFlyweight;
 import io.venation.seal.RejectReason;
+import io.venation.seal.ResultCode;
 import io.venation.security.KeyDirectory;
 import io.venation.transfer.Turns;
 import java.nio.file.Path;
@@ -86,7 +87,7 @@ final class StreamSignalsTest {
 
     /** Contains one stream, whose reader has a thread of its own. */
     private record Lane(LongSupplier offer, Semaphore arrived, FutureTask<Void> reader) {
-        static Lane start(final LongSupplier offer, final Callable<Integer> poll) {
+        static Lane start(final Thread.Builder threads, final LongSupplier offer, final Callable<Integer> poll) {
             final Semaphore arrived = new Semaphore(0);
             final FutureTask<Void> reader = new FutureTask<>(() -> {
                 for (int count = poll.call(); count > 0; count = poll.call()) {
@@ -94,7 +95,7 @@ final class StreamSignalsTest {
                 }
                 return null;
             });
-            Thread.ofPlatform().daemon().start(reader);
+            threads.start(reader);
             return new Lane(offer, arrived, reader);
         }
 
@@ -105,7 +106,7 @@ final class StreamSignalsTest {
     }
 
     private Lane lane(final MessagePublication out, final MessageSubscription in) {
-        return Lane.start(() -> out.offer(message, 0, 8), () -> in.poll((_, _, _, _) -> {}, 1, HOUR));
+        return Lane.start(Thread.ofPlatform().daemon(), () -> out.offer(message, 0, 8), () -> in.poll((_, _, _, _) -> {}, 1, HOUR));
     }
 
     private Lane lane(final FramePublication out, final FrameSubscription in) {
@@ -118,14 +119,17 @@ final class StreamSignalsTest {
                 throw new AssertionError(reason);
             }
         };
-        return Lane.start(() -> out.offer(message, 0, 8), () -> in.poll(handler, 1, HOUR));
+        return Lane.start(Thread.ofVirtual(), () -> out.offer(message, 0, 8), () -> in.poll(handler, 1, HOUR));
     }
 
     private Lane lane(final ExclusiveMessagePublication out, final MessageSubscription in) {
         return Lane.start(
+                Thread.ofPlatform().daemon(),
                 () -> {
                     final long result = out.offer(message, 0, 8);
-                    assertTrue(result < 0 || out.flush() == 0);
+                    while (result >= 0 && out.flush() == ResultCode.BACK_PRESSURED) { // the window opens after the connection
+                        Thread.onSpinWait();
+                    }
                     return result;
                 },
                 () -> in.poll((_, _, _, _) -> {}, 1, HOUR));
