@@ -37,7 +37,7 @@ final class RetentionHiding {
     private long cutoffMs(final long timeMs, final long ageMs) throws IOException {
         final long stepMs = Math.clamp(ageMs / 10, 1, LONGEST_STEP_MS);
         final String name = String.valueOf(directory.toRealPath().getFileName());
-        final long phaseMs = name.hashCode() * 0x9e3779b97f4a7c15L >>> Integer.SIZE; // separates similar names
+        final long phaseMs = (name.hashCode() * 0x9e3779b97f4a7c15L) >>> Integer.SIZE; // separates similar names
         return ageMs >= timeMs ? 0 : timeMs - ageMs - Math.floorMod(timeMs + phaseMs, stepMs);
     }
 

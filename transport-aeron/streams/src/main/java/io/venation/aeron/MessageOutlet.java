@@ -34,10 +34,7 @@ abstract sealed class MessageOutlet implements FrameOutlet permits SharedOutlet,
     StreamCounters totals;
 
     private final ClosedStreams closedStreams;
-    private final BooleanSupplier isConnected = () -> {
-        final long state = state();
-        return state != Publication.NOT_CONNECTED && state != Publication.CLOSED;
-    };
+    private final BooleanSupplier isConnected = this::hasReader;
     private final int[] payloadLengths = new int[MessageEncoder.BATCH_LIMIT];
 
     MessageOutlet(
@@ -132,5 +129,10 @@ abstract sealed class MessageOutlet implements FrameOutlet permits SharedOutlet,
     IllegalStateException unsent() {
         return new IllegalStateException("streamId=" + streamId
                 + ": closed with unsent messages. A subscriber has left or stopped reading, or a claim is still open");
+    }
+
+    private boolean hasReader() {
+        final long state = state();
+        return state != Publication.NOT_CONNECTED && state != Publication.CLOSED;
     }
 }

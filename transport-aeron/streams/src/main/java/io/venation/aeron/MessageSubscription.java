@@ -54,7 +54,7 @@ public final class MessageSubscription implements AutoCloseable {
     // of a poll that can sleep
     private MessageHandler handler;
     private int limit;
-    private final IntSupplier pollOnce = () -> poll(this.handler, this.limit);
+    private final IntSupplier pollOnce = this::pollAgain;
 
     MessageSubscription(
             final FrameSubscription frames,
@@ -109,6 +109,10 @@ public final class MessageSubscription implements AutoCloseable {
     public int controlledPoll(final ControlledMessageHandler handler, final int limit) {
         delivery.beginControlled(handler, limit);
         return deliver();
+    }
+
+    private int pollAgain() {
+        return poll(handler, limit);
     }
 
     private int deliver() {

@@ -142,6 +142,7 @@ final class OutboundStreams {
     }
 
     /** Lets members join and leave, and removes the sessions that are over. Returns whether a member is joining. */
+    @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // the lists copy themselves on each change
     synchronized boolean serve(final Collection<StreamConnection> connections, final boolean listens) {
         if (isClosed || plane.isClosed()) {
             return false;

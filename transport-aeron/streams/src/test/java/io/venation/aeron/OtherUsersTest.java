@@ -12,6 +12,7 @@ import io.aeron.driver.MediaDriver;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.aeron.internal.socket.FakeOwners;
 import io.venation.transfer.Turns;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -76,7 +77,8 @@ final class OtherUsersTest {
     @Test
     void shouldBeginAStreamOnlyIfItsSenderReceivesAtItsAddress() throws Exception {
         try (LatticePlane plane = launch(false);
-                HostileSender sender = new HostileSender("127.0.0.1", new InetSocketAddress("127.0.0.1", port), 1)) {
+                HostileSender sender = new HostileSender(
+                        "127.0.0.1", new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), 1)) {
             final Subscription subscription = plane.aeron().addSubscription(UDP + port, 1);
             sender.setup();
             sender.answer(sender.challenge() + 1);

@@ -106,7 +106,10 @@ final class StreamSignalsTest {
     }
 
     private Lane lane(final MessagePublication out, final MessageSubscription in) {
-        return Lane.start(Thread.ofPlatform().daemon(), () -> out.offer(message, 0, 8), () -> in.poll((_, _, _, _) -> {}, 1, HOUR));
+        return Lane.start(
+                Thread.ofPlatform().daemon(),
+                () -> out.offer(message, 0, 8),
+                () -> in.poll((_, _, _, _) -> {}, 1, HOUR));
     }
 
     private Lane lane(final FramePublication out, final FrameSubscription in) {
@@ -127,7 +130,8 @@ final class StreamSignalsTest {
                 Thread.ofPlatform().daemon(),
                 () -> {
                     final long result = out.offer(message, 0, 8);
-                    while (result >= 0 && out.flush() == ResultCode.BACK_PRESSURED) { // the window opens after the connection
+                    while (result >= 0
+                            && out.flush() == ResultCode.BACK_PRESSURED) { // the window opens after the connection
                         Thread.onSpinWait();
                     }
                     return result;

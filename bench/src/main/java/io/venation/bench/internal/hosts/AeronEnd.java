@@ -16,6 +16,7 @@ import org.agrona.LangUtil;
 import org.agrona.concurrent.AgentInvoker;
 
 /** Sends and receives on Aeron's Java driver, without encryption and hashes. The driver has one thread, with the default idle strategy. */
+@SuppressWarnings("ThreadPriorityCheck") // the applications of both hosts share the cores
 final class AeronEnd implements End {
     /** The longest datagram that Ethernet does not fragment. */
     private static final int MTU = 1_472;

@@ -12,6 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Sends or receives the numbered messages of a turn, and checks each that arrives. Both hosts have the clock of one machine, so a receiver
  * can measure from the planned time of a message. One thread. Allocates nothing for a message.
  */
+@SuppressWarnings("ThreadPriorityCheck") // the applications of both hosts share the cores
 final class Application implements End.Handler {
     // Payload.checkSample skips these fields.
     private static final int PLANNED_OFFSET = 8;

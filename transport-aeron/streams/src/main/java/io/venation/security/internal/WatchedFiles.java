@@ -161,6 +161,7 @@ public final class WatchedFiles<T> implements Supplier<T> {
         return files.stream().map(Path::toString).collect(Collectors.joining(", "));
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // the buffer wraps the whole contents
     private List<TypedText.Line> lines(final Path file) {
         return TypedText.readableLines(seen.get(file).bytes.array(), file.toString());
     }

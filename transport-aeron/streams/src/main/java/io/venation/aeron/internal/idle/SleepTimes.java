@@ -95,20 +95,20 @@ final class SleepTimes {
      */
     boolean measure(final long lineNs) {
         final long nowNs = clock.nanoTime();
-        final double rate = periodBytes / Math.max(1.0, nowNs - periodStartNs);
+        final double rate = periodBytes / (double) Math.max(1, nowNs - periodStartNs);
         periodStartNs = nowNs;
         periodBytes = 0;
         if (isChanging && nowNs - changeNs >= CHANGE_NS) {
             isChanging = false;
         }
         final double share = Math.min(1, lineNs / LONG_LINE_NS);
-        final double limitNs = Math.max(SHORT_NS, Math.min(share * SELECT_NS, BATCH_BYTES / rate));
+        final double limitNs = Math.max((double) SHORT_NS, Math.min(share * SELECT_NS, BATCH_BYTES / rate));
         final double fullRate = Math.min(SHORT_LINE_RATE, LONG_LINE_RATE / (share * share));
         final long pauseNs = (long) (limitNs * Math.min(1, rate / fullRate));
         batchNs = pauseNs < SLACK_NS ? 0 : pauseNs;
         final long formerNs = backupNs;
         final boolean wasBulk = isBulk;
-        backupNs = (long) Math.clamp(backupBytes / rate, SHORT_NS, LONGEST_BACKUP_NS);
+        backupNs = Math.clamp((long) (backupBytes / rate), SHORT_NS, LONGEST_BACKUP_NS);
         isBulk = rate >= BULK_RATE;
         return backupNs < formerNs / 2 || isBulk != wasBulk;
     }

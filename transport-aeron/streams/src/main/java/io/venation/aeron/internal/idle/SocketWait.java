@@ -22,7 +22,8 @@ public final class SocketWait implements AutoCloseable {
 
     /** Wakes a driver when a datagram arrives at one of its sockets, if its idle strategy waits for that. */
     public static void watch(final DatagramChannel socket, final MediaDriver.Context context) {
-        if (DriverIdleStrategy.turnsOf(context) instanceof final DriverTurns turns) {
+        final DriverTurns turns = DriverIdleStrategy.turnsOf(context);
+        if (turns != null) {
             try {
                 socket.register(turns.sockets.sockets, SelectionKey.OP_READ);
             } catch (final IOException e) {
@@ -33,7 +34,8 @@ public final class SocketWait implements AutoCloseable {
 
     /** Ends {@link #watch} for a socket that Aeron is about to close. */
     public static void unwatch(final DatagramChannel socket, final MediaDriver.Context context) {
-        if (DriverIdleStrategy.turnsOf(context) instanceof final DriverTurns turns) {
+        final DriverTurns turns = DriverIdleStrategy.turnsOf(context);
+        if (turns != null) {
             final SelectionKey key = socket.keyFor(turns.sockets.sockets);
             if (key != null) {
                 key.cancel();
@@ -44,7 +46,8 @@ public final class SocketWait implements AutoCloseable {
 
     /** Frees the ports of a driver's closed sockets, which its selector would keep until the next sleep. */
     public static void release(final MediaDriver.Context context) {
-        if (DriverIdleStrategy.turnsOf(context) instanceof final DriverTurns turns) {
+        final DriverTurns turns = DriverIdleStrategy.turnsOf(context);
+        if (turns != null) {
             turns.sockets.release();
         }
     }
