@@ -263,6 +263,11 @@ public final class MessageEncoder {
         frames.putLong(frame + MessageLayout.POSITION_OFFSET, position, LITTLE_ENDIAN);
     }
 
+    /** Returns whether the batch has its last frame. */
+    boolean isFull() {
+        return frameCount == BATCH_LIMIT;
+    }
+
     boolean isEmpty() {
         return frameCount == 0 && (blocks == null || blocks.count() == 0);
     }

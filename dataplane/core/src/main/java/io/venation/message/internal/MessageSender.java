@@ -24,7 +24,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   <li>Otherwise the sender becomes <i>scheduled</i>, and an agent calls {@link #doWork} until the queue is empty.
  * </ul>
  *
- * <p>If the queue is empty and no other thread is sending, an offer packs its message directly, which saves a copy.
+ * <p>If the queue is empty and no other thread is sending, an offer packs its message directly, which saves a copy. A full queue shows that the
+ * agent cannot keep up. The stream is then <i>saturated</i>: for as long as the offers fill each batch quickly, they send it themselves, so
+ * that the queue stays empty.
  *
  * <p>No message is forgotten: an offer reads {@code isScheduled} after its claim, and {@link #doWork} looks for claims after it has
  * cleared that flag. The same order holds for {@code isClosed}.
@@ -59,6 +61,13 @@ public final class MessageSender {
     /** So many bytes are worth a thread of their own. */
     private static final int BACKLOG_LENGTH = 32 * 1024;
 
+    /** The offers of a saturated stream fill a batch in this time. */
+    private static final long FILLING_NS = 200_000;
+
+    // results of packDirectly
+    private static final long IS_BUSY = 0;
+    private static final long IS_FULL = -1;
+
     private final MessageEncoder encoder;
     private final MessageQueue queue;
     private final FrameOutlet outlet;
@@ -84,6 +93,7 @@ public final class MessageSender {
     private long reportedClaim = -1;
 
     private volatile boolean isStalled;
+    private volatile boolean isSaturated;
     private volatile boolean isScheduled;
     private volatile boolean isClosed;
     private volatile Throwable failure;
@@ -127,9 +137,9 @@ public final class MessageSender {
     public long offer(final DirectBuffer buffer, final int offset, final int length, final long position) {
         check(length, position);
         Objects.checkFromIndexSize(offset, length, buffer.capacity());
-        if (length <= MessageLayout.WHOLE_LIMIT && queue.isEmpty() && outletState == 0) {
+        if (length <= MessageLayout.WHOLE_LIMIT && (isSaturated || queue.isEmpty()) && outletState == 0) {
             long ticket = packDirectly(buffer, offset, length, position);
-            if (ticket == 0 && options.sendsInOffer() && doWork() > 0) {
+            if (ticket == IS_FULL && options.sendsInOffer() && doWork() > 0) {
                 ticket = packDirectly(buffer, offset, length, position);
             }
             if (ticket > 0) {
@@ -178,18 +188,24 @@ public final class MessageSender {
         return ticket;
     }
 
-    /** Returns a ticket, or 0 if the message must take the queue. */
+    /** Returns a ticket, {@link #IS_BUSY} if another thread has the batch, or {@link #IS_FULL} if the batch must leave first. */
     private long packDirectly(final DirectBuffer buffer, final int offset, final int length, final long position) {
         if (!tryLock()) {
-            return 0;
+            return IS_BUSY;
         }
         try {
-            if (isClosed || readState() != 0 || sentCount < sealedCount || !queue.isEmpty()) {
-                return 0;
+            if (isClosed || readState() != 0 || sentCount < sealedCount) {
+                return IS_FULL;
+            }
+            if (isSaturated && !queue.isEmpty()) {
+                queue.drain();
+            }
+            if (!queue.isEmpty()) {
+                return encoder.isFull() ? IS_FULL : IS_BUSY;
             }
             earlierLength = encoder.length();
             if (!encoder.addQuickly(buffer, offset, length, position)) {
-                return 0;
+                return IS_FULL;
             }
             final long count = directCount.getPlain() + 1;
             directCount.setRelease(count);
@@ -239,8 +255,11 @@ public final class MessageSender {
             return (int) state;
         }
         int index = queue.claim(length, position);
-        if (index < 0 && options.sendsInOffer() && doWork() > 0) {
-            index = queue.claim(length, position);
+        if (index < 0 && options.sendsInOffer()) {
+            isSaturated = true;
+            if (doWork() > 0) {
+                index = queue.claim(length, position);
+            }
         }
         if (index < 0) {
             return (int) (isClosed ? ResultCode.CLOSED : ResultCode.BACK_PRESSURED);
@@ -345,6 +364,21 @@ public final class MessageSender {
      */
     public int doWork() {
         return (isScheduled || !queue.isEmpty()) && tryLock() ? sendAndUnlock() : 0;
+    }
+
+    /** Does the same as {@link #doWork}, for an agent with a thread of its own. It leaves a saturated stream to the offers. */
+    int doAgentWork() {
+        if (isSaturated) {
+            if (isSending.get() || options.nanoClock().nanoTime() - burstEndNs < FILLING_NS) {
+                return 0;
+            }
+            isSaturated = false;
+        }
+        return doWork();
+    }
+
+    boolean isSaturated() {
+        return isSaturated;
     }
 
     private boolean tryLock() {

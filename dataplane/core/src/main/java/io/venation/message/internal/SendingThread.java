@@ -4,6 +4,7 @@ import io.venation.internal.Loops;
 import io.venation.internal.WakingThread;
 import java.util.Arrays;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToIntFunction;
 import org.agrona.ErrorHandler;
 
 /**
@@ -116,7 +117,7 @@ public final class SendingThread implements AutoCloseable {
         int napsLeft = 0;
         boolean hasWorked = false;
         while (!thread.isClosed()) {
-            final int work = doWork();
+            final int work = serve(MessageSender::doAgentWork);
             if (work > 0 && work <= LONE_FRAMES && wakeStandIn != null) {
                 napsLeft = 0;
             } else if (work > 0) {
@@ -136,21 +137,27 @@ public final class SendingThread implements AutoCloseable {
     /** One batch can be the start of a burst, whose rest needs this thread soon. */
     private void nap() {
         int count = 0;
+        boolean isSteady = false;
         for (final MessageSender sender : senders) {
             count += sender.offeredBatchCount();
+            isSteady |= sender.isSaturated() && sender.isScheduled();
         }
-        final boolean isSteady = count - seenBatchCount > 1;
+        isSteady |= count - seenBatchCount > 1;
         seenBatchCount = count;
         LockSupport.parkNanos(isSteady ? STEADY_NAP_NS : 1);
     }
 
     /** Sends one batch of each scheduled sender, and returns the number of frames. Any thread. */
     public int doWork() {
+        return serve(MessageSender::doWork);
+    }
+
+    private int serve(final ToIntFunction<MessageSender> send) {
         int work = 0;
         for (final MessageSender sender : senders) {
             try {
                 if (sender.isScheduled()) {
-                    work += sender.doWork();
+                    work += send.applyAsInt(sender);
                     if (sender.takeOverdueClaim(claimPatienceNs)) {
                         throw new IllegalStateException(MessageSender.ABANDONED_CLAIM);
                     }
