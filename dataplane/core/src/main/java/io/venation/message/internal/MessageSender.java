@@ -64,6 +64,9 @@ public final class MessageSender {
     /** The offers of a saturated stream fill a batch in this time. */
     private static final long FILLING_NS = 200_000;
 
+    /** The agent sends a batch that it finds so often, because the clock of an application can stand still. */
+    private static final int LOOK_LIMIT = 3;
+
     // results of packDirectly
     private static final long IS_BUSY = 0;
     private static final long IS_FULL = -1;
@@ -99,6 +102,10 @@ public final class MessageSender {
     private volatile Throwable failure;
     /** A message before this time belongs to a burst. */
     private volatile long burstEndNs;
+
+    // of the agent: how often it has found the same value of burstEndNs
+    private long lookedEndNs;
+    private long lookCount;
 
     // guarded by isSending
     private boolean isStopped;
@@ -366,10 +373,19 @@ public final class MessageSender {
         return (isScheduled || !queue.isEmpty()) && tryLock() ? sendAndUnlock() : 0;
     }
 
-    /** Does the same as {@link #doWork}, for an agent with a thread of its own. It leaves a saturated stream to the offers. */
+    /**
+     * Does the same as {@link #doWork}, for an agent with a thread of its own. It leaves a batch to the offers while one of them may still
+     * send it. Otherwise the agent would keep a further core busy for as long as messages arrive.
+     */
     int doAgentWork() {
-        if (isSaturated) {
-            if (isSending.get() || options.nanoClock().nanoTime() - burstEndNs < FILLING_NS) {
+        final boolean isShort = options.sendsInOffer() && earlierLength + queue.length() <= WAITING_LIMIT;
+        if (isSaturated || isShort) {
+            final long patienceNs = isSaturated ? FILLING_NS : WAITING_LIMIT * WAIT_NS_PER_BYTE;
+            final long endNs = burstEndNs;
+            lookCount = endNs == lookedEndNs ? lookCount + 1 : 1;
+            lookedEndNs = endNs;
+            if (isSending.get()
+                    || (lookCount < LOOK_LIMIT && options.nanoClock().nanoTime() - endNs < patienceNs)) {
                 return 0;
             }
             isSaturated = false;
@@ -421,6 +437,7 @@ public final class MessageSender {
             packedTicket = queue.drain() + directCount.getPlain();
             sealedCount = encoder.seal(options.epochClock().time());
             sentCount = 0;
+            earlierLength = 0;
         }
         final int count = sealedCount == 0 ? 0 : outlet.append(encoder.address(sentCount), sealedCount - sentCount);
         sentCount += count;

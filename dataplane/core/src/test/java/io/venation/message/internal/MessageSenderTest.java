@@ -91,6 +91,28 @@ final class MessageSenderTest {
     }
 
     @Test
+    void shouldLeaveOnlyAShortAndYoungBatchToTheOffers() {
+        offer(100);
+        offer(100);
+        assertEquals(0, sender.doAgentWork());
+        nowNs += 20_000;
+        assertEquals(1, sender.doAgentWork());
+        for (int i = 0; i < 100; i++) {
+            offer(100);
+        }
+        assertEquals(1, sender.doAgentWork());
+        assertEquals(List.of(1, 1, 100), counts);
+    }
+
+    @Test
+    void shouldSendTheRestOfABurstWhileTheClockStandsStill() {
+        offer(100);
+        offer(100);
+        assertEquals(1, sender.doAgentWork() + sender.doAgentWork() + sender.doAgentWork());
+        assertEquals(List.of(1, 1), counts);
+    }
+
+    @Test
     void shouldReportATicketOnlyAfterItsLastFrame() {
         final Random random = new Random(1);
         for (int i = 0; i < 500; i++) {

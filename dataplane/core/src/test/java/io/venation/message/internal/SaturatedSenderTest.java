@@ -91,7 +91,9 @@ final class SaturatedSenderTest implements FrameOutlet {
         batches.clear();
         for (int i = 0; i < 1_000; i++) {
             assertTrue(offer(sender, 1_000));
-            assertEquals(0, sender.doAgentWork());
+            if (i % 200 == 0) {
+                assertEquals(0, sender.doAgentWork());
+            }
         }
         assertEquals(List.of(16, 16, 16, 16, 16), batches);
         assertTrue(sender.isScheduled());
