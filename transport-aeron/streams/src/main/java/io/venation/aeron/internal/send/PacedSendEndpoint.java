@@ -49,6 +49,9 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
 
     private static final int NO_KEYS = -1;
 
+    /** Aeron passes fewer bytes in a turn only if the stream has no more, or may send no more. */
+    private static final int SHORT_RUN = 16 * 1024;
+
     /** Position of session and stream in all messages that a receiver sends, and in replies to them. */
     private static final int ANSWER_IDS_OFFSET = HeaderFlyweight.MIN_HEADER_LENGTH;
 
@@ -365,7 +368,7 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
             flow.onOwnSetup(new SetupFlyweight(datagram));
         } else if (flow != null && hasFrames && flow.isPaced()) {
             final boolean isAdded = flow.output().addNew(buffer, flow);
-            if (length < flow.mtu() / 2) { // the stream has no more, so the datagram need not wait for the next turn
+            if (length < SHORT_RUN) { // the stream has no more, so the datagram need not wait for the next turn
                 flow.output().flush(flow);
             }
             return isAdded ? length : 0;
