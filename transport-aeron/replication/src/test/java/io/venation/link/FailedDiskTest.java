@@ -16,7 +16,7 @@ import io.venation.hashing.Kernels;
 import io.venation.journal.Retention;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.link.internal.aeron.LinkAgent;
-import io.venation.link.internal.aeron.SessionChannel;
+import io.venation.link.internal.aeron.SitePlan;
 import io.venation.seal.ResultCode;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
@@ -167,7 +167,7 @@ final class FailedDiskTest {
             assumeTrue(disk != null, "skipped: this user cannot mount a loop device");
             final Path copy = disk.root().resolve("journal");
             final Halves.Copied options = new Halves.Copied(copy, "copy", false, false, Retention.ALL, log::add);
-            final SessionChannel.Resolver address = () -> SessionEndpoint.to("127.0.0.1", port, 0);
+            final SitePlan.Resolver address = () -> SessionEndpoint.to("127.0.0.1", port, 0);
             try (EmbeddedDriver driver = EmbeddedDriver.launch();
                     LinkAgent source = Halves.source(
                             context(driver),

@@ -30,6 +30,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
@@ -45,6 +47,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ThreeSitesTest extends LinkSites {
     private final Map<String, Integer> ports = new HashMap<>();
     private final Map<String, Agent> sites = new LinkedHashMap<>();
+    private final AtomicInteger silentLookUps = new AtomicInteger();
+    private final CompletableFuture<Void> testEnd = new CompletableFuture<>();
     private boolean creates;
     private boolean restarts;
     private boolean hasStream = true;
@@ -64,7 +68,8 @@ final class ThreeSitesTest extends LinkSites {
     private void startAs(final String site, final String name, final String... peers) throws IOException {
         final SitePlan plan = new SitePlan();
         for (final String peer : peers) {
-            plan.peers.put(peer, () -> SessionEndpoint.to("127.0.0.1", portOf(peer), 0));
+            final int port = portOf(peer);
+            plan.peers.put(peer, () -> resolve(peer, port));
         }
         plan.name = name;
         plan.endpoint = SessionEndpoint.at("127.0.0.1", portOf(site));
@@ -76,12 +81,30 @@ final class ThreeSitesTest extends LinkSites {
         sites.put(site, new LinkAgent(context(), plan, _ -> null));
     }
 
+    /** The name server never answers the second question about the site "silent". The first one is that of the start. */
+    private SessionEndpoint resolve(final String peer, final int port) throws IOException {
+        if (peer.equals("silent") && silentLookUps.incrementAndGet() > 1) {
+            testEnd.join();
+        }
+        return SessionEndpoint.to("127.0.0.1", port, 0);
+    }
+
+    @Test
+    void shouldReplicateWhileTheNameOfAThirdSiteDoesNotResolve() throws Exception {
+        write("a/s", texts("x", 3));
+        start("a", "silent");
+        start("b", "a");
+        until(() -> silentLookUps.get() > 1 && replicated(1) == 3);
+        assertEquals(2, silentLookUps.get());
+    }
+
     private void stop(final String site) {
         sites.remove(site).onClose();
     }
 
     @AfterEach
     void stopAll() {
+        testEnd.complete(null);
         sites.values().forEach(Agent::onClose);
     }
 

@@ -118,7 +118,7 @@ public final class LinkAgent implements Agent, AutoCloseable {
                 plan.peers.keySet().stream()
                         .filter(peer -> !peers.isOwnAddress(peer))
                         .map(peer -> new SiteStreams.Peer(
-                                peer, SessionChannel.dialer(context, protocol(), plan.peers.get(peer))))
+                                peer, new SessionDialer(context, protocol(), plan.peers.get(peer))))
                         .toList());
         source = site.source();
         credentials = new CredentialWatch(plan.directories, plan.log);
@@ -152,8 +152,7 @@ public final class LinkAgent implements Agent, AutoCloseable {
         }
         sink = new Sink(
                 env,
-                SessionChannel.dialer(
-                        context, protocol(), plan.peers.firstEntry().getValue()),
+                new SessionDialer(context, protocol(), plan.peers.firstEntry().getValue()),
                 copies);
     }
 

@@ -3,27 +3,17 @@ package io.venation.link.internal.aeron;
 import io.aeron.Publication;
 import io.venation.aeron.internal.path.LineStatus;
 import io.venation.link.internal.wire.Channel;
-import io.venation.session.ClientSession;
 import io.venation.session.PathStatus;
 import io.venation.session.Session;
 import io.venation.session.SessionContext;
-import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionException;
-import io.venation.session.internal.Protocol;
 import io.venation.session.internal.SessionFrames;
-import java.io.IOException;
 import java.util.function.Function;
 import org.agrona.CloseHelper;
 import org.agrona.sbe.MessageEncoderFlyweight;
 
 /** Implements a channel with a {@link Session}. One thread. Allocates nothing after the handshake. */
 public final class SessionChannel extends SessionFrames implements Channel {
-    /** Returns the present address of a source. */
-    @FunctionalInterface
-    public interface Resolver {
-        SessionEndpoint endpoint() throws IOException;
-    }
-
     private final Session session;
     private final SessionContext context;
     private final Function<Publication, LineStatus> lines;
@@ -34,12 +24,6 @@ public final class SessionChannel extends SessionFrames implements Channel {
         this.session = session;
         this.context = context;
         this.lines = lines;
-    }
-
-    /** Returns a dialer that resolves the address for each connection. */
-    public static Dialer dialer(final SessionContext context, final Protocol protocol, final Resolver source) {
-        return handler -> new SessionChannel(
-                new ClientSession(context, protocol, source.endpoint(), null, handler), context, _ -> null);
     }
 
     @Override

@@ -45,6 +45,12 @@ public final class SitePlan implements Cloneable {
         Agent prepare(LinkAgent link) throws IOException;
     }
 
+    /** Returns the present address of a peer. It can wait for the name service. Any thread. */
+    @FunctionalInterface
+    public interface Resolver {
+        SessionEndpoint endpoint() throws IOException;
+    }
+
     public Part part = Part.WHOLE;
     public StreamDirectories directories;
 
@@ -58,7 +64,7 @@ public final class SitePlan implements Cloneable {
     public SessionEndpoint endpoint;
 
     /** The other sites, each by the name under which it is trusted, or else by its address. */
-    public SequencedMap<String, SessionChannel.Resolver> peers = new LinkedHashMap<>();
+    public SequencedMap<String, Resolver> peers = new LinkedHashMap<>();
 
     /** Null if the connections are open. */
     public KeyDirectory keys;

@@ -19,9 +19,14 @@ final class Retry {
         this.log = log;
     }
 
+    /** Returns whether the pause is over. */
+    boolean isDue(final long nowNs) {
+        return pauseNs == 0 || nowNs - startedNs >= pauseNs;
+    }
+
     /** Starts an attempt if the pause is over. */
     boolean tryStart(final long nowNs) {
-        if (pauseNs > 0 && nowNs - startedNs < pauseNs) {
+        if (!isDue(nowNs)) {
             return false;
         }
         startedNs = nowNs;

@@ -157,7 +157,7 @@ public final class Sink implements AutoCloseable {
         final int stored = disks.doWork(nowNs);
         scrub.doWork(nowNs);
         if (link == null) {
-            return retry.tryStart(nowNs) ? connect() : stored;
+            return retry.isDue(nowNs) && dialer.prepare() && retry.tryStart(nowNs) ? connect() : stored;
         }
         final int work = stored + link.channel().doWork();
         peer = link.reports == null || link.reports.peer() == null ? peer : link.reports.peer();

@@ -17,6 +17,11 @@ public interface Channel extends FrameStream {
     /** Connects a sink to its source. */
     @FunctionalInterface
     interface Dialer {
+        /** Begins or continues the work that must precede each {@link #connect}, without waiting. Returns whether it is done. */
+        default boolean prepare() {
+            return true;
+        }
+
         Channel connect(SessionHandler handler) throws IOException;
     }
 
