@@ -3,6 +3,7 @@ package io.venation.aeron;
 import io.aeron.Subscription;
 import io.venation.aeron.internal.AeronClients;
 import io.venation.aeron.internal.ChannelProfile;
+import io.venation.aeron.internal.TermMemory;
 import io.venation.aeron.internal.connection.InboundSessions;
 import io.venation.aeron.internal.connection.PeerConnection;
 import io.venation.aeron.internal.connection.StreamConnection;
@@ -86,7 +87,7 @@ public abstract sealed class EncryptedEndpoint implements AutoCloseable permits 
         keys.key(); // fails before the driver has a peer
         final InetSocketAddress server = listens ? null : resolve(address);
         channel = ChannelProfile.subscriptionChannel(
-                ChannelKeys.receive(listens ? address.channel() : anyPort(server)), plane.context());
+                TermMemory.sparse(ChannelKeys.receive(listens ? address.channel() : anyPort(server))), plane.context());
         connection = listens
                 ? null
                 : add(new StreamConnection(

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.aeron.LogBuffers;
 import io.aeron.Publication;
+import io.aeron.logbuffer.LogBufferDescriptor;
 import io.venation.SmallProfile;
+import io.venation.aeron.internal.TermMemory;
 import io.venation.message.MessageHandler;
 import io.venation.metrics.Metric;
 import io.venation.security.KeyDirectory;
@@ -14,6 +17,7 @@ import io.venation.security.internal.HostAddresses;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -23,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -167,6 +172,23 @@ final class SeveralReceiversTest {
             awaitFailure("has closed", reader.receiver);
         }
         assertEquals(List.of(), errors);
+    }
+
+    /** Otherwise the thread that moves the data of all streams would allocate them. */
+    @Test
+    void shouldAllocateTheBuffersOfANewReceiverInTheBackground() throws Exception {
+        listen(context());
+        prices = feed.addMessagePublication(10);
+        final Reader reader = join("a");
+        assertTrue(hasSparseTerms(feedPlane, TermMemory.PUBLICATIONS));
+        assertTrue(hasSparseTerms(reader.plane, TermMemory.IMAGES));
+    }
+
+    private static boolean hasSparseTerms(final LatticePlane plane, final String kind) throws IOException {
+        try (Stream<Path> files = Files.list(Path.of(plane.aeron.context().aeronDirectoryName(), kind));
+                LogBuffers terms = new LogBuffers(files.findAny().orElseThrow().toString())) {
+            return LogBufferDescriptor.sparse(terms.metaDataBuffer());
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.venation.aeron.internal;
 
+import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.UdpChannel;
@@ -48,6 +49,13 @@ public final class TermMemory {
         if (error instanceof StorageSpaceException || error.getCause() instanceof StorageSpaceException) {
             REFUSALS.incrementAndGet();
         }
+    }
+
+    /** Returns the same channel with sparse terms, so that a new stream does not stop the other streams of its driver. */
+    public static String sparse(final String channel) {
+        final ChannelUri uri = ChannelUri.parse(channel);
+        uri.put(CommonContext.SPARSE_PARAM_NAME, "true");
+        return uri.toString();
     }
 
     private static boolean isSparse(final UdpChannel channel) {

@@ -1,5 +1,6 @@
 package io.venation.aeron.internal.connection;
 
+import io.venation.aeron.internal.TermMemory;
 import io.venation.aeron.internal.encryption.ChannelKeys;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.frame.internal.PrintableText;
@@ -110,9 +111,9 @@ public final class StreamConnection extends PeerConnection {
         final String plain = address != null
                 ? address.channel()
                 : "aeron:udp?endpoint=" + HostAddresses.text(remote.getAddress().getHostAddress(), remote.getPort());
-        return ChannelKeys.sendTo(
+        return TermMemory.sparse(ChannelKeys.sendTo(
                 hasPath() ? path().channel(NetworkPaths.growing(plain, chosenMtu, remote.getAddress())) : plain,
-                peer());
+                peer()));
     }
 
     public Collection<OutboundSession> outbound() {

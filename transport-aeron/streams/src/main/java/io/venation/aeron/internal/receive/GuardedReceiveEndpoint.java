@@ -573,7 +573,10 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
                 context.systemCounters()
                         .get(SystemCounterDescriptor.INVALID_PACKETS)
                         .increment();
-                refuse(source, peer.node() + " may not begin stream " + header.streamId());
+                refuse(
+                        source,
+                        peer.node() + " announces stream " + header.streamId()
+                                + ", but its connection has not opened that stream, or has ended it");
             }
             return;
         }
