@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.venation.SmallProfile;
 import io.venation.aeron.internal.connection.PeerConnection;
 import io.venation.aeron.internal.idle.DriverTurns;
+import io.venation.aeron.internal.idle.Waiter;
 import io.venation.internal.Timers;
 import io.venation.receipt.ReceiptFlyweight;
 import io.venation.seal.RejectReason;
@@ -86,7 +87,7 @@ final class StreamSignalsTest {
     }
 
     /** Contains one stream, whose reader has a thread of its own. */
-    private record Lane(LongSupplier offer, Semaphore arrived, FutureTask<Void> reader) {
+    private record Lane(LongSupplier offer, Semaphore arrived, FutureTask<Void> reader, Thread thread) {
         static Lane start(final Thread.Builder threads, final LongSupplier offer, final Callable<Integer> poll) {
             final Semaphore arrived = new Semaphore(0);
             final FutureTask<Void> reader = new FutureTask<>(() -> {
@@ -95,8 +96,11 @@ final class StreamSignalsTest {
                 }
                 return null;
             });
-            threads.start(reader);
-            return new Lane(offer, arrived, reader);
+            return new Lane(offer, arrived, reader, threads.start(reader));
+        }
+
+        boolean isResting() {
+            return List.of(thread.getStackTrace()).toString().contains("DriverTurns.rest");
         }
 
         void pass() throws Exception {
@@ -180,6 +184,18 @@ final class StreamSignalsTest {
             if (i == 0) {
                 stopTimers();
             }
+        }
+    }
+
+    @Test
+    void shouldWakeTheReadersOfSilentStreams(@TempDir final Path folder) throws Exception {
+        final List<Lane> lanes = encryptedLanes(launch(), launch(), folder);
+        stopTimers();
+        for (int i = 0; i < 10; i++) {
+            Turns.until(
+                    () -> lanes.stream().allMatch(Lane::isResting),
+                    Turns.of(() -> drivers.getLast().signal(Waiter.ALL))); // each chooses its sleep again
+            lanes.get(i / 2 % 2).pass();
         }
     }
 

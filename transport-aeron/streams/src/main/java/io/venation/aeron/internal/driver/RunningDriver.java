@@ -280,6 +280,9 @@ public final class RunningDriver implements AutoCloseable {
         final Aeron.Context client = adapt(AeronClients.context(settings.errorHandler()))
                 .idleStrategy(sleep)
                 .threadFactory(threads);
+        if (settings.plane() != null) { // ends the sleep of the polls
+            client.availableImageHandler(_ -> turns.onChange()).unavailableImageHandler(_ -> turns.onChange());
+        }
         final AgentInvoker agents = driver.sharedAgentInvoker();
         if (agents != null) {
             final AgentInvoker invoker = own(new AgentInvoker(

@@ -255,14 +255,35 @@ public final class DriverTurns {
         } else if (driver == null) {
             sleeper.park(Math.min(limitNs, Timers.ns(timerNs)));
         } else {
-            visit();
-            final boolean isReady = select(sleeper, Math.min(limitNs, Timers.ns(timerNs)));
-            if (isReady || timerNs < SleepTimes.LONGEST_NS) {
-                if (!tryRun(1) && isReady) {
-                    LockSupport.parkNanos(1); // the thread that has the lock may need this core
-                }
-                sendOffers();
+            awaitDatagram(sleeper, Math.min(limitNs, Timers.ns(timerNs)), timerNs < SleepTimes.LONGEST_NS);
+        }
+    }
+
+    /**
+     * Does the same as {@link #await}, in a thread whose stream has been silent for a while. It serves the timers only while it has the
+     * sockets. Otherwise each waiting thread would wake up for the streams of all others.
+     */
+    public void rest(final long limitNs) {
+        final long timeNs = Math.min(limitNs, Timers.ns(SleepTimes.REST_NS));
+        if (!isSignalled() || keepsTurns || limitNs < SleepTimes.SELECT_NS) {
+            await(limitNs);
+        } else if (driver == null || sockets.isTaken() || times.batchNs() > 0) {
+            Sleeper.current().park(timeNs);
+        } else if (hasRest || times.timerNs() < SleepTimes.LONGEST_NS) {
+            await(limitNs);
+        } else {
+            awaitDatagram(Sleeper.current(), timeNs, false);
+        }
+    }
+
+    private void awaitDatagram(final Sleeper sleeper, final long timeNs, final boolean servesTimers) {
+        visit();
+        final boolean isReady = select(sleeper, timeNs);
+        if (isReady || servesTimers) {
+            if (!tryRun(1) && isReady) {
+                LockSupport.parkNanos(1); // the thread that has the lock may need this core
             }
+            sendOffers();
         }
     }
 

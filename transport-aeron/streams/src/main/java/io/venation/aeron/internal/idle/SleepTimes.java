@@ -16,6 +16,8 @@ final class SleepTimes {
     static final long SELECT_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     static final long LONGEST_NS = TimeUnit.MILLISECONDS.toNanos(8);
+    /** For a thread that waits for a silent stream. Only the failure of the driver gives it no signal. */
+    static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(500);
     /** Aeron's heartbeats have an interval of 100 ms. */
     static final long LONGEST_BACKUP_NS = TimeUnit.MILLISECONDS.toNanos(20);
 

@@ -16,6 +16,9 @@ public final class StreamTurns implements Waiter {
 
     private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    /** After this time without data, the thread leaves the driver to the threads of busier streams. */
+    private static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(8);
+
     /** Null if the driver has no thread in this process. */
     private final DriverTurns turns;
 
@@ -81,7 +84,13 @@ public final class StreamTurns implements Waiter {
         final long pauseNs = Math.min(leftNs, Math.clamp(waitedNs / PAUSE_DIVISOR, 1, LONGEST_PAUSE_NS));
         if (turns != null) {
             hasSlept = true;
-            turns.await(isSignalled && (isUdp || !turns.hasStrangers()) ? leftNs : pauseNs);
+            if (!isSignalled || (!isUdp && turns.hasStrangers())) {
+                turns.await(pauseNs);
+            } else if (waitedNs < SILENCE_NS) {
+                turns.await(leftNs);
+            } else {
+                turns.rest(leftNs);
+            }
         } else if (invoker.getAsInt() == 0) {
             LockSupport.parkNanos(pauseNs);
         }
