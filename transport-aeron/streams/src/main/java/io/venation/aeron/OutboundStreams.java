@@ -69,10 +69,10 @@ final class OutboundStreams {
         events.execute(() -> context.errorHandler().onError(new IOException(problem)));
     }
 
-    private void reportChange(final int streamId, final String node, final Change change) {
+    private void reportChange(final int streamId, final String node, final int sessionId, final Change change) {
         if (change != Change.JOINED) {
             context.errorHandler()
-                    .onError(new IOException("streamId=" + streamId + ": " + node
+                    .onError(new IOException("streamId=" + streamId + ": " + node + " with sessionId=" + sessionId
                             + (change == Change.LEFT ? " has left" : " is slow or silent, and misses messages")));
         }
     }
@@ -224,7 +224,7 @@ final class OutboundStreams {
         }
         direct.stream().filter(session -> !session.isRead()).forEach(lost -> losses.add(new IOException(lost.loss())));
         for (final Member member : members) {
-            if (member.receiver != null && !member.end()) {
+            if (member.receiver != null && !member.end() && !member.isReplaced()) {
                 losses.add(new IOException(member.session.loss()));
             }
             member.session.remove(plane.client);
@@ -253,6 +253,8 @@ final class OutboundStreams {
         private int announcedCount;
         /** When it last was connected. */
         private long heardNs;
+        /** At the last look while the publication was open. */
+        private boolean isSilent;
 
         Member(final SharedOutlet outlet, final Wish wish, final OutboundSession session) {
             this.outlet = outlet;
@@ -271,6 +273,7 @@ final class OutboundStreams {
             if (!hasEnded && plane.client.test(() -> receiver.tryResume() || receiver.publication.isConnected())) {
                 heardNs = nowNs;
             }
+            isSilent = isOpen ? heardNs != nowNs : isSilent;
             final int count = receiver.changeCount;
             final boolean isLeaving = heardNs != nowNs && (hasEnded || nowNs - heardNs < LEAVING_NS);
             while (announcedCount < (isLeaving ? count & ~1 : count)) {
@@ -285,7 +288,9 @@ final class OutboundStreams {
                 announce(Change.LEFT);
             } else if (!end()) {
                 plane.closedStreams.remove(session.request.sessionId());
-                report(session.loss());
+                if (!isReplaced()) {
+                    report(session.loss());
+                }
             }
             return false;
         }
@@ -314,6 +319,16 @@ final class OutboundStreams {
             }
         }
 
+        /** Returns whether it is silent, and its node has joined again. That is so after a restart, until the former connection ends. */
+        boolean isReplaced() {
+            return isSilent
+                    && members.stream()
+                            .skip(members.indexOf(this) + 1L)
+                            .anyMatch(later -> later.outlet.equals(outlet)
+                                    && later.isComplete()
+                                    && later.session.connection.name().equals(session.connection.name()));
+        }
+
         /** Returns whether its session has the last frame. */
         boolean isComplete() {
             return receiver != null && !receiver.isDropped();
@@ -338,7 +353,7 @@ final class OutboundStreams {
             final String node = session.connection.name();
             events.execute(() -> {
                 try {
-                    handler.onReceiver(outlet.streamId, node, change);
+                    handler.onReceiver(outlet.streamId, node, session.request.sessionId(), change);
                 } catch (final RuntimeException e) {
                     context.errorHandler().onError(e);
                 }

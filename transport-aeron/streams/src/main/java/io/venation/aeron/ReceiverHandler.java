@@ -16,9 +16,10 @@ public interface ReceiverHandler {
     /**
      * Reports a change.
      *
-     * @param streamId of the publication.
-     * @param node     the name of the receiver among the trusted nodes.
-     * @param change   what has happened to it.
+     * @param streamId  of the publication.
+     * @param node      the name of the receiver among the trusted nodes.
+     * @param sessionId tells the subscriptions of one node apart. After a restart, the new one can join before the former one is dropped.
+     * @param change    what has happened to it.
      */
-    void onReceiver(int streamId, String node, Change change);
+    void onReceiver(int streamId, String node, int sessionId, Change change);
 }

@@ -91,7 +91,7 @@ final class EncryptedExampleTest {
             throws IOException {
         // begin feed
         try (EncryptedSender feed = EncryptedSender.listen(plane, keys, address)) {
-            feed.onReceiver((streamId, node, change) -> log(node + " " + change)); // JOINED, DROPPED or LEFT
+            feed.onReceiver((streamId, node, session, change) -> log(node + " " + change)); // such as JOINED
             final MessagePublication prices = feed.addMessagePublication(10);
             while (prices.offer(price, 0, price.capacity()) < 0) {
                 idle.idle(); // no receiver yet, or back-pressure

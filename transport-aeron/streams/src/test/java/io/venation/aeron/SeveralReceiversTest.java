@@ -2,6 +2,7 @@ package io.venation.aeron;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -47,6 +48,7 @@ final class SeveralReceiversTest {
     private final String address = FreePort.findAddress();
     private final List<String> errors = new CopyOnWriteArrayList<>();
     private final List<String> changes = new CopyOnWriteArrayList<>();
+    private final List<Integer> sessionIds = new CopyOnWriteArrayList<>();
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[1_000]);
 
@@ -83,7 +85,10 @@ final class SeveralReceiversTest {
     private void listen(final PlaneContext context) throws IOException {
         feedPlane = own(LatticePlane.launch(context));
         feed = own(EncryptedSender.listen(feedPlane, feedKeys, address));
-        feed.onReceiver((streamId, node, change) -> changes.add(streamId + " " + node + " " + change));
+        feed.onReceiver((streamId, node, sessionId, change) -> {
+            sessionIds.add(sessionId);
+            changes.add(streamId + " " + node + " " + change);
+        });
     }
 
     private KeyDirectory keysOf(final String node, final String... permissions) throws IOException {
@@ -263,6 +268,24 @@ final class SeveralReceiversTest {
         assertTrue(loss.contains("b has not confirmed"), loss);
         awaitError("before this node had read all of it");
         return slow;
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldNotBlameARestartedReceiverForItsFormerProcess() throws Exception {
+        listen(context());
+        prices = feed.addMessagePublication(10);
+        final KeyDirectory keys = keysOf("a", "subscribe:10");
+        final Reader former = new Reader(keys, context().usesInvoker(true), "feed");
+        Turns.until(() -> changes.size() == 1, Turns.of(former::poll));
+        final Reader restarted = new Reader(keys, context(), "feed");
+        Turns.until(() -> changes.size() == 2);
+        runUntil(() -> changes.size() == 3, restarted);
+        assertEquals(List.of("10 a JOINED", "10 a JOINED", "10 a DROPPED"), changes);
+        assertEquals(sessionIds.getFirst(), sessionIds.getLast());
+        assertNotEquals(sessionIds.getFirst(), sessionIds.get(1));
+        readAll(restarted);
+        feed.close();
     }
 
     @Test

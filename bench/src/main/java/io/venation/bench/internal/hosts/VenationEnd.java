@@ -56,7 +56,7 @@ final class VenationEnd implements End {
     public void serve(final String address, final int receiverCount) throws IOException {
         absentReceivers = new CountDownLatch(receiverCount);
         final EncryptedSender sender = EncryptedSender.listen(plane, keys, address);
-        sender.onReceiver((_, _, change) -> {
+        sender.onReceiver((_, _, _, change) -> {
             if (change == ReceiverHandler.Change.JOINED) {
                 absentReceivers.countDown();
             }
