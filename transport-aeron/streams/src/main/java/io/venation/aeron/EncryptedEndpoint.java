@@ -292,7 +292,7 @@ public abstract sealed class EncryptedEndpoint implements AutoCloseable permits 
             throw new IOException(connection.failure());
         }
         if (plane.isClosed()) {
-            throw new IOException("the plane is closed");
+            throw new IOException("the plane is closed. If it has failed, its errorHandler has got the cause");
         }
         if (isClosed) {
             throw new IOException("this end of the encrypted streams is closed");

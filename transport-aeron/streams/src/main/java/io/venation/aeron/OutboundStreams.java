@@ -284,7 +284,10 @@ final class OutboundStreams {
             }
             outlet.remove(receiver, session.isRead());
             if (isOpen) {
-                abandon(Long.MAX_VALUE, "has given up stream " + outlet.streamId + " for this node. Connect again");
+                abandon(
+                        Long.MAX_VALUE,
+                        "has given up stream " + outlet.streamId
+                                + ", because no datagram has reached this node for 10 s. Connect again");
                 announce(Change.LEFT);
             } else if (!end()) {
                 plane.closedStreams.remove(session.request.sessionId());

@@ -72,7 +72,7 @@ public final class OutboundSession {
             throw new IOException(connection.name()
                     + (publication == null
                             ? " does not answer. Check that it receives encrypted streams at this port"
-                            : " answers over TCP, but takes no stream. Check its log. If an end has "
+                            : " answers over TCP, but takes no stream. Its log tells if it lacks shared memory. If an end has "
                                     + PeerConnection.TCP_PROPERTY + "=never, allow UDP at this port"));
         }
         ask();

@@ -85,7 +85,8 @@ public final class ReceiveMemory {
         return ownBytes <= freeBytes
                 ? null
                 : "streams from this address would take " + ownBytes + " bytes of shared memory, " + freeBytes + " of "
-                        + limits.memoryBytes() + " are free (" + ReceiveLimits.MEMORY_PROPERTY + ")";
+                        + limits.memoryBytes() + " are free (" + ReceiveLimits.MEMORY_PROPERTY
+                        + "). One address gets at most half, and a stream that has ended can count for 15 s more";
     }
 
     /**
