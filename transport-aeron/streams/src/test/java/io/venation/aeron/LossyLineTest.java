@@ -152,7 +152,7 @@ final class LossyLineTest {
             final int lostOffset = firstOffset + arrivingCount * SealedFrameLayout.STRIDE;
             line.relay((datagram, isToServer) -> {
                 final DataHeaderFlyweight header = new DataHeaderFlyweight(new UnsafeBuffer(datagram));
-                if (!isToServer || header.headerType() == HeaderFlyweight.HDR_TYPE_SETUP) {
+                if (!isToServer || header.headerType() > HeaderFlyweight.HDR_TYPE_DATA) { // these have no term offset
                     line.send(datagram, isToServer);
                 } else if (header.termId() == 1) {
                     line.relay(line::send);
