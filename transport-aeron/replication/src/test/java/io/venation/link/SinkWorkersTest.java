@@ -10,7 +10,7 @@ import io.venation.link.internal.Environment;
 import io.venation.link.internal.Worker;
 import io.venation.link.internal.aeron.AgentTurns;
 import io.venation.link.internal.aeron.LinkAgent;
-import io.venation.link.internal.aeron.SessionChannel;
+import io.venation.link.internal.aeron.SessionDialer;
 import io.venation.link.internal.aeron.Threads;
 import io.venation.link.internal.sink.Sink;
 import io.venation.link.internal.wire.LinkProtocol;
@@ -94,7 +94,7 @@ class SinkWorkersTest extends LinkSites {
                         real.refusedDatagrams(),
                         handOverCount,
                         real.processId()),
-                SessionChannel.dialer(context, LinkProtocol.PROTOCOL, () -> endpoint),
+                new SessionDialer(context, LinkProtocol.PROTOCOL, () -> endpoint),
                 Stream.of(copies).map(Halves.Copy::flatten).toList());
     }
 

@@ -15,14 +15,14 @@ import org.agrona.LangUtil;
  * Resolves the address of a source for each connection. A name server can take many seconds, so each look-up has a thread of its own. One
  * thread.
  */
-final class SessionDialer implements Channel.Dialer {
+public final class SessionDialer implements Channel.Dialer {
     private final SessionContext context;
     private final Protocol protocol;
     private final SitePlan.Resolver source;
     /** Null between two attempts. */
     private FutureTask<SessionEndpoint> lookUp;
 
-    SessionDialer(final SessionContext context, final Protocol protocol, final SitePlan.Resolver source) {
+    public SessionDialer(final SessionContext context, final Protocol protocol, final SitePlan.Resolver source) {
         this.context = context;
         this.protocol = protocol;
         this.source = source;
