@@ -125,7 +125,8 @@ final class Site {
 
     long fingerprint() {
         final int flags = (isRestored ? 4 : 0) | (isInformed ? 2 : 0) | (hasLanded ? 1 : 0);
-        long hash = Search.mix(disk.fingerprint(), phase.ordinal() << 12 | flags << 8 | asked << 4 | awaited);
+        final int role = (leads() ? 2 : 0) | (phase == Phase.CANDIDATE ? 1 : 0);
+        long hash = Search.mix(disk.fingerprint(), role << 12 | flags << 8 | asked << 4 | awaited);
         hash = Search.mix(
                 hash, (long) (requested == null ? 0 : requested.bits()) << 32 | (long) written << 16 | watermark);
         return Search.mix(hash, (long) confirmed[0] << 40 | (long) confirmed[1] << 20 | confirmed[2]);
