@@ -46,8 +46,6 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- auto: build the C kernels where a compiler is found; required: fail without one; off: never build them -->
     <native>auto</native>
-    <!-- found by the toolchain; where Maven itself runs on JDK 25 no toolchain is selected, see profile jdk25 -->
-    <toolchain.java>java</toolchain.java>
     <!-- of the jar on a module path; "native", from the file's name, is no valid name -->
     <module.name>io.venation.${project.artifactId}</module.name>
     <venation.root>${maven.multiModuleProjectDirectory}</venation.root>
@@ -58,9 +56,10 @@
     <ratis.version>3.3.0</ratis.version>
     <jcstress.version>0.16</jcstress.version>
     <test.flags>@${venation.root}/.config/jvm.options @${venation.root}/.config/command.options</test.flags>
-    <!-- Number of JVMs that run tests at the same time. The second number is for transport-aeron. Profile jdk25 raises both. -->
-    <test.processes>1</test.processes>
-    <test.transport.processes>1</test.transport.processes>
+    <!-- Number of JVMs that run tests at the same time: one for each of two cores. -->
+    <test.processes>2</test.processes>
+    <!-- The tests of transport-aeron often wait for processes and timers, so two JVMs would leave the cores idle. -->
+    <test.transport.processes>4</test.transport.processes>
     <!-- Ten times the default thresholds: the optimizing compiler then takes only the hottest methods. With the default, it
          took 30 % of the processor time of the tests that were profiled. The modules native and hashing replace these
          options with -Xcheck:jni. Our C code calls no JNI function, so in other modules that flag would only slow the JDK down.
@@ -86,7 +85,7 @@
     <!-- Each of these tags has a profile, which adds its tests and those of the tags before it. -->
     <excludedGroups>slow,nightly,long</excludedGroups>
     <junit.version>6.1.3</junit.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
   </properties>
 
   <dependencyManagement>
@@ -121,7 +120,7 @@
       <dependency>
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
-        <version>1.5.7-17</version>
+        <version>1.6.0-3</version>
       </dependency>
       <!-- The codec and the decompressors of Kafka's protocol. They are not its public API, so check each new version. -->
       <dependency>
@@ -131,9 +130,9 @@
       </dependency>
       <!-- JSON output of the commands -->
       <dependency>
-        <groupId>com.fasterxml.jackson.jr</groupId>
+        <groupId>tools.jackson.jr</groupId>
         <artifactId>jackson-jr-objects</artifactId>
-        <version>2.22.1</version>
+        <version>3.3.1</version>
       </dependency>
       <!-- decodes typed files by their byte order mark -->
       <dependency>
@@ -173,14 +172,14 @@
       <dependency>
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-jdk18on</artifactId>
-        <version>1.86</version>
+        <version>1.87</version>
       </dependency>
       <!-- the fastest pure-Java BLAKE3 published: a peer in the benches, and with BouncyCastle the second independent
            implementation that the tests hold ours against -->
       <dependency>
         <groupId>commons-codec</groupId>
         <artifactId>commons-codec</artifactId>
-        <version>1.22.1</version>
+        <version>1.23.0</version>
       </dependency>
       <!-- peers of the throughput benches: a ring of events on the heap, and a durable queue in mapped files -->
       <dependency>
@@ -205,13 +204,13 @@
       <dependency>
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
-        <version>11.8.1</version>
+        <version>11.14.0</version>
       </dependency>
       <!-- client of the link's peer -->
       <dependency>
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
-        <version>42.7.13</version>
+        <version>42.7.15</version>
         <exclusions>
           <exclusion>
             <groupId>org.checkerframework</groupId>
@@ -238,13 +237,18 @@
       <dependency>
         <groupId>org.lmdbjava</groupId>
         <artifactId>lmdbjava</artifactId>
-        <version>0.9.3</version>
+        <version>0.10.0</version>
       </dependency>
-      <!-- LMDB's binding and Chronicle's call C by it, each asks for another version -->
+      <!-- LMDB's binding and Chronicle's call C by these, and each asks for other versions -->
       <dependency>
         <groupId>com.github.jnr</groupId>
         <artifactId>jnr-ffi</artifactId>
-        <version>2.2.18</version>
+        <version>2.3.7</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.jnr</groupId>
+        <artifactId>jnr-constants</artifactId>
+        <version>0.11.4</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>
@@ -295,27 +299,27 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
           <executions>
             <!-- The jars dataplane and transport-aeron contain the classes of their nested modules. An empty jar that depends on them would
                  not do: Maven puts only required modules on the module path, so `requires io.venation.dataplane` would find no class. -->
@@ -331,7 +335,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.9.1</version>
           <executions>
             <!-- Modules share helpers of tests as sources. With a test jar, `mvn compile` would fail in a fresh clone. -->
             <execution>
@@ -354,7 +358,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
           <executions>
             <!-- a module with SBE schemas sets the phase and appends the schemas to the arguments -->
             <execution>
@@ -364,8 +368,7 @@
                 <goal>exec</goal>
               </goals>
               <configuration>
-                <toolchain>jdk</toolchain>
-                <executable>${toolchain.java}</executable>
+                <executable>${java.home}/bin/java</executable>
                 <classpathScope>compile</classpathScope>
                 <sourceRoot>${project.build.directory}/generated-sources/sbe</sourceRoot>
                 <arguments>
@@ -390,7 +393,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
@@ -408,7 +411,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.6</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${test.flags} ${test.options} ${test.pages} ${test.module.options} -ea</argLine>
             <forkCount>${test.processes}</forkCount>
@@ -428,7 +431,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <!-- these two files would have the umask of the build -->
@@ -444,23 +447,8 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,)</version>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>converge</id>
@@ -471,10 +459,43 @@
               <rules>
                 <dependencyConvergence/>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Maven must run on JDK 25 or newer. Set JAVA_HOME to one.</message>
+                </requireJavaVersion>
               </rules>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.12.0</version>
+        <configuration>
+          <java>
+            <includes>
+              <include>src/main/java/**/*.java</include>
+              <include>src/test/**/*.java</include>
+              <include>src/kafka/**/*.java</include>
+            </includes>
+            <palantirJavaFormat>
+              <version>2.103.0</version>
+              <formatJavadoc>false</formatJavadoc>
+            </palantirJavaFormat>
+            <removeUnusedImports/>
+            <trimTrailingWhitespace/>
+            <endWithNewline/>
+          </java>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>validate</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
           </execution>
         </executions>
       </plugin>
@@ -525,7 +546,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <id>sources</id>
@@ -652,76 +673,6 @@
         <sim.seeds>50000</sim.seeds>
         <stress.options>-m quick -sc false</stress.options>
       </properties>
-    </profile>
-    <!-- On an older JDK, Maven starts a javac for each compilation. It ends before optimized code is worth its compilation. -->
-    <profile>
-      <id>older-jdk</id>
-      <activation>
-        <jdk>(,25)</jdk>
-      </activation>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:+UseParallelGC</arg>
-                </compilerArgs>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-    <!-- palantir-java-format parses Java 25 only on a JDK 25, so the formatter runs where Maven itself does -->
-    <profile>
-      <id>jdk25</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <toolchain.java>${java.home}/bin/java</toolchain.java>
-        <!-- One JVM for each of two cores. With several, Surefire loads the test classes into Maven's own JVM, which needs JDK 25. -->
-        <test.processes>2</test.processes>
-        <!-- The tests of transport-aeron often wait for processes and timers, so two JVMs would leave the cores idle. -->
-        <test.transport.processes>4</test.transport.processes>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
-            <configuration>
-              <java>
-                <includes>
-                  <include>src/main/java/**/*.java</include>
-                  <include>src/test/**/*.java</include>
-                  <include>src/kafka/**/*.java</include>
-                </includes>
-                <palantirJavaFormat>
-                  <version>2.103.0</version>
-                  <formatJavadoc>false</formatJavadoc>
-                </palantirJavaFormat>
-                <removeUnusedImports/>
-                <trimTrailingWhitespace/>
-                <endWithNewline/>
-              </java>
-            </configuration>
-            <executions>
-              <execution>
-                <phase>validate</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

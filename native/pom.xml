@@ -32,8 +32,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <toolchain>jdk</toolchain>
-              <executable>${toolchain.java}</executable>
+              <executable>${java.home}/bin/java</executable>
               <workingDirectory>${project.basedir}</workingDirectory>
               <arguments>
                 <argument>src/build/java/BuildKernels.java</argument>
@@ -51,8 +50,7 @@
             </goals>
             <configuration>
               <skip>${skipKernelTests}</skip>
-              <toolchain>jdk</toolchain>
-              <executable>${toolchain.java}</executable>
+              <executable>${java.home}/bin/java</executable>
               <workingDirectory>${project.basedir}</workingDirectory>
               <arguments>
                 <argument>src/build/java/BuildKernels.java</argument>

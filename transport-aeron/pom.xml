@@ -71,7 +71,7 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.jr</groupId>
+      <groupId>tools.jackson.jr</groupId>
       <artifactId>jackson-jr-objects</artifactId>
       <optional>true</optional>
     </dependency>
@@ -125,8 +125,7 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <configuration>
-          <toolchain>jdk</toolchain>
-          <executable>${toolchain.java}</executable>
+          <executable>${java.home}/bin/java</executable>
           <classpathScope>runtime</classpathScope>
         </configuration>
         <executions>

@@ -21,7 +21,7 @@ else
     echo "ci: not root on Debian, so these are taken as they are: ${packages[*]} promtool"
 fi
 
-# Maven on JDK 25 itself, so that the formatter checks too.
+# The build needs JDK 25, which need not be the default of the machine.
 is_jdk_25() {
     [ -x "$1/bin/javac" ] && [ "$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release")" -ge 25 ]
 }

@@ -13,7 +13,7 @@
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_core</artifactId>
-      <version>2.50.0</version>
+      <version>2.54.0</version>
     </dependency>
     <!-- to compile the tests; tools.sh passes the versions of the build -->
     <dependency>
@@ -44,7 +44,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <configuration>
           <outputDirectory>../../target/tools</outputDirectory>
         </configuration>

@@ -47,6 +47,11 @@ jobs:
           distribution: temurin
           java-version: 25
           overwrite-settings: false
+      - name: Install Maven 3.10 # Debian has an older one
+        working-directory: /tmp
+        run: |
+          mvn --batch-mode --quiet dependency:unpack -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin -DoutputDirectory=/opt
+          echo /opt/apache-maven-3.10.3/bin >>"$GITHUB_PATH"
       - name: Check the change
         if: env.NIGHTLY != 'true'
         # Maven uses the home of the user, and .ci/examples looks for its repository in HOME.

@@ -99,7 +99,7 @@
       <dependency>
         <groupId>org.agrona</groupId>
         <artifactId>agrona</artifactId>
-        <version>2.4.1</version>
+        <version>2.7.2</version>
       </dependency>
       <!-- the transport -->
       <dependency>
@@ -148,13 +148,13 @@
       <dependency>
         <groupId>net.openhft</groupId>
         <artifactId>chronicle-bytes</artifactId>
-        <version>2026.4</version>
+        <version>2026.5</version>
       </dependency>
       <!-- Chronicle's parts ask for three versions of this. The analytics report to their makers. -->
       <dependency>
         <groupId>net.openhft</groupId>
         <artifactId>chronicle-core</artifactId>
-        <version>2026.5</version>
+        <version>2026.7</version>
         <exclusions>
           <exclusion>
             <groupId>net.openhft</groupId>
@@ -166,7 +166,7 @@
       <dependency>
         <groupId>net.openhft</groupId>
         <artifactId>posix</artifactId>
-        <version>2026.2</version>
+        <version>2026.3</version>
         <exclusions>
           <exclusion>
             <groupId>net.java.dev.jna</groupId>
@@ -184,7 +184,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
       </plugins>
     </pluginManagement>

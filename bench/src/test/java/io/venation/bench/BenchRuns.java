@@ -3,10 +3,10 @@ package io.venation.bench;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.jr.ob.JSON;
 
 /** Runs benchmarks for the tests, each in a process of its own. No test checks a measured value. */
 public final class BenchRuns {

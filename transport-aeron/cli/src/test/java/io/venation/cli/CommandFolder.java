@@ -4,11 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.transfer.TreeComparison;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import tools.jackson.jr.ob.JSON;
 
 /** Runs command lines on the files of a test. In a line, a word that starts with {@code ./} is a path in the folder. */
 record CommandFolder(Path path) {
@@ -79,17 +78,13 @@ record CommandFolder(Path path) {
 
     /** Waits until a journal has a consumer that continues at a message. */
     void awaitConsumer(final String journal, final String name, final int next) throws InterruptedException {
-        await("link status --json " + journal, status -> {
-            try {
-                return JSON.std.mapFrom(status).get("consumers") instanceof final List<?> consumers
+        await(
+                "link status --json " + journal,
+                status -> JSON.std.mapFrom(status).get("consumers") instanceof final List<?> consumers
                         && consumers.stream()
                                 .map(consumer -> (Map<?, ?>) consumer)
                                 .anyMatch(consumer -> name.equals(consumer.get("name"))
-                                        && Integer.valueOf(next).equals(consumer.get("next")));
-            } catch (final IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+                                        && Integer.valueOf(next).equals(consumer.get("next"))));
     }
 
     /** Checks that a command prints each field of the recorded JSON lines, with its value. */

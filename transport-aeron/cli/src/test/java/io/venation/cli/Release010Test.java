@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.file.FileTreeImporter;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
@@ -38,6 +37,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.jr.ob.JSON;
 
 /**
  * Opens the store, the journal and the keys that version 0.1.0 has written. If a test fails, the change breaks a promise in

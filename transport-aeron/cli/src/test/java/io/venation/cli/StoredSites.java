@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.agrona.CloseHelper;
+import tools.jackson.jr.ob.JSON;
 
 /** Runs {@code link run} on the journals of an archive. Its two sites have their keys in {@code a/keys} and {@code b/keys}. */
 final class StoredSites implements AutoCloseable {

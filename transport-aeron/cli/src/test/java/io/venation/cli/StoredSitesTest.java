@@ -3,7 +3,6 @@ package io.venation.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -30,6 +29,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.jr.ob.JSON;
 
 /**
  * Opens and continues the sites of {@code link run} that a release has written, as after a restore from a backup. Only commands and

@@ -2,7 +2,6 @@ package io.venation.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.security.KeyDirectory;
 import io.venation.security.Secrets;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.jr.ob.JSON;
 
 /** A node with a directory of keys, for commands on one machine. */
 public record TestNode(Path directory) {

@@ -1,7 +1,5 @@
 package io.venation.bench.internal.publish;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.bench.internal.measure.Figure;
 import io.venation.bench.internal.measure.Spread;
 import io.venation.cli.internal.process.CommandFailure;
@@ -14,6 +12,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.jr.ob.JSON;
 
 /** Finds figures in the JSON output of a benchmark. */
 final class Rows {

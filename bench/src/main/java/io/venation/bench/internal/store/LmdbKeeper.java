@@ -40,10 +40,16 @@ final class LmdbKeeper implements FrameKeeper {
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-        environment = Env.create(DirectBufferProxy.PROXY_DB)
-                .setMapSize(2 * frames.count() * PAGES_LENGTH + ROOM_LENGTH)
-                .open(folder.toFile(), flags);
-        database = environment.openDbi((byte[]) null, DbiFlags.MDB_CREATE);
+        environment = Env.builder(DirectBufferProxy.PROXY_DB)
+                .mapSize(2 * frames.count() * PAGES_LENGTH + ROOM_LENGTH)
+                .flags(flags)
+                .open(folder);
+        database = environment
+                .dbiBuilder()
+                .unnamed()
+                .defaultComparator()
+                .flags(DbiFlags.MDB_CREATE)
+                .open();
     }
 
     @Override

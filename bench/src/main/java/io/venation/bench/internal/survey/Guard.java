@@ -1,6 +1,5 @@
 package io.venation.bench.internal.survey;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.bench.internal.measure.Spread;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.jr.ob.JSON;
 
 /** Compares measured ratios with the baselines in {@code guard.json}. A higher ratio is better. */
 final class Guard {
@@ -100,14 +101,13 @@ final class Guard {
         try {
             final Map<String, Object> all = JSON.std.mapFrom(json);
             return all != null && section(all, ANY).containsKey(STREAM);
-        } catch (final IOException e) { // not a JSON object
+        } catch (final JacksonException e) { // not a JSON object
             return false;
         }
     }
 
     /** Returns the text of a {@code guard.json} with a new baseline for the stream on one processor. */
-    static String withStreamBaseline(final String json, final String processor, final String isa, final double ratio)
-            throws IOException {
+    static String withStreamBaseline(final String json, final String processor, final String isa, final double ratio) {
         final Map<String, Object> all = JSON.std.mapFrom(json);
         final Map<Object, Object> section = new LinkedHashMap<>(section(all, sectionName(processor, isa)));
         section.put(STREAM, ratio);

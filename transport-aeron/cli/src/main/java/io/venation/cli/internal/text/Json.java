@@ -1,15 +1,16 @@
 package io.venation.cli.internal.text;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.internal.process.RawText;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
+import tools.jackson.core.JacksonException;
+import tools.jackson.jr.ob.JSON;
 
 /**
  * Formats values for {@code --json}, one value per line, and parses them.
@@ -55,11 +56,7 @@ public final class Json {
      * @return one line without a line end.
      */
     public static String of(final Object value) {
-        try {
-            return RawText.wellFormed(MAPPER.asString(value));
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return RawText.wellFormed(MAPPER.asString(value));
     }
 
     /**
@@ -83,7 +80,7 @@ public final class Json {
      * @throws IOException if the text is no such object.
      */
     public static <T extends Record> T parse(final Class<T> type, final String text) throws IOException {
-        return MAPPER.beanFrom(type, text);
+        return read(() -> MAPPER.beanFrom(type, text));
     }
 
     /**
@@ -96,6 +93,14 @@ public final class Json {
      * @throws IOException if the text is no such array.
      */
     public static <T extends Record> List<T> parseList(final Class<T> type, final String text) throws IOException {
-        return MAPPER.listOfFrom(type, text);
+        return read(() -> MAPPER.listOfFrom(type, text));
+    }
+
+    private static <T> T read(final Supplier<T> parser) throws IOException {
+        try {
+            return parser.get();
+        } catch (final JacksonException e) {
+            throw new IOException(e.getOriginalMessage(), e);
+        }
     }
 }

@@ -1,21 +1,7 @@
 package io.venation.cli.internal.text;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.jr.ob.JacksonJrExtension;
-import com.fasterxml.jackson.jr.ob.api.ExtensionContext;
-import com.fasterxml.jackson.jr.ob.api.ReaderWriterModifier;
-import com.fasterxml.jackson.jr.ob.api.ReaderWriterProvider;
-import com.fasterxml.jackson.jr.ob.api.ValueReader;
-import com.fasterxml.jackson.jr.ob.api.ValueWriter;
-import com.fasterxml.jackson.jr.ob.impl.BeanPropertyIntrospector;
-import com.fasterxml.jackson.jr.ob.impl.BeanPropertyWriter;
-import com.fasterxml.jackson.jr.ob.impl.JSONReader;
-import com.fasterxml.jackson.jr.ob.impl.JSONWriter;
-import com.fasterxml.jackson.jr.ob.impl.POJODefinition;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
-import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.time.Instant;
@@ -23,6 +9,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.jr.ob.JacksonJrExtension;
+import tools.jackson.jr.ob.api.ExtensionContext;
+import tools.jackson.jr.ob.api.ReaderWriterModifier;
+import tools.jackson.jr.ob.api.ReaderWriterProvider;
+import tools.jackson.jr.ob.api.ValueReader;
+import tools.jackson.jr.ob.api.ValueWriter;
+import tools.jackson.jr.ob.impl.BeanPropertyIntrospector;
+import tools.jackson.jr.ob.impl.BeanPropertyWriter;
+import tools.jackson.jr.ob.impl.JSONReader;
+import tools.jackson.jr.ob.impl.JSONWriter;
+import tools.jackson.jr.ob.impl.POJODefinition;
 
 /** Adds the rules of {@link Json} to jackson-jr. Jackson's databind has them, but delays the start of each command. */
 final class JsonRecords extends JacksonJrExtension {
@@ -94,16 +93,15 @@ final class JsonRecords extends JacksonJrExtension {
         }
 
         @Override
-        public Object read(final JSONReader reader, final JsonParser in) throws IOException {
-            return NodeId.parse(in.getText());
+        public Object read(final JSONReader reader, final JsonParser in) {
+            return NodeId.parse(in.getString());
         }
     }
 
     /** Writes the types that Jackson does not know, or names in another way. */
     private record Writer(Class<?> valueType) implements ValueWriter {
         @Override
-        public void writeValue(final JSONWriter writer, final JsonGenerator out, final Object value)
-                throws IOException {
+        public void writeValue(final JSONWriter writer, final JsonGenerator out, final Object value) {
             if (isText(valueType)) {
                 out.writeString(value.toString());
             } else if (value instanceof final Enum<?> constant) {
@@ -115,15 +113,14 @@ final class JsonRecords extends JacksonJrExtension {
             }
         }
 
-        private static void writeFields(final JSONWriter writer, final JsonGenerator out, final Object object)
-                throws IOException {
+        private static void writeFields(final JSONWriter writer, final JsonGenerator out, final Object object) {
             if (object instanceof final Record record) {
                 for (final Field field : FIELDS.get(record.getClass())) {
                     final Object value = field.property.getValueFor(record);
                     if (field.isInline) {
                         writeFields(writer, out, value);
                     } else if (value != null) {
-                        out.writeFieldName(field.property.name);
+                        out.writeName(field.property.name);
                         writer.writeValue(value);
                     }
                 }
@@ -134,7 +131,7 @@ final class JsonRecords extends JacksonJrExtension {
             } else if (object != null) {
                 for (final Map.Entry<?, ?> entry : ((Map<?, ?>) object).entrySet()) {
                     if (entry.getValue() != null) {
-                        out.writeFieldName(entry.getKey().toString());
+                        out.writeName(entry.getKey().toString());
                         writer.writeValue(entry.getValue());
                     }
                 }

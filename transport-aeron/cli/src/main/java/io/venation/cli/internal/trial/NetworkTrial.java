@@ -1,6 +1,5 @@
 package io.venation.cli.internal.trial;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cam.internal.StoreLedger;
 import io.venation.cam.internal.StoreMessage.State;
 import io.venation.cli.VenationMain;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
+import tools.jackson.jr.ob.JSON;
 
 /** Runs the commands of {@code venation try network}. The nodes of a ledger also form a store. One thread. */
 public final class NetworkTrial extends LedgerTrial {

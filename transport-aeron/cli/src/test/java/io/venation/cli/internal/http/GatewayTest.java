@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import com.sun.net.httpserver.HttpServer;
 import io.venation.aeron.FreePort;
 import io.venation.aeron.internal.socket.FakeOwners;
@@ -68,6 +67,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.jr.ob.JSON;
 
 /** Requests files of a real store from the page of a real node. */
 @Timeout(60)
@@ -450,11 +450,7 @@ final class GatewayTest {
     }
 
     private static Map<String, Object> parse(final String line) {
-        try {
-            return JSON.std.mapFrom(line);
-        } catch (final IOException e) {
-            throw new IllegalArgumentException(line, e);
-        }
+        return JSON.std.mapFrom(line);
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.venation.cli.internal.trial;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
 import io.venation.cli.internal.command.link.Etcd;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.jr.ob.JSON;
 
 /**
  * Injects hundreds of faults into each scenario of {@code venation try}. Each scenario has a

@@ -2,7 +2,6 @@ package io.venation.link.internal.arbiter;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.frame.internal.PrintableText;
 import io.venation.security.internal.CertificateExpiry;
 import java.io.IOException;
@@ -24,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
+import tools.jackson.jr.ob.JSON;
 
 /** Sends requests to the JSON gateway of one member of etcd. Each new connection resolves its host again. Any thread. */
 final class EtcdMember {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.CommandRun;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.DigestAlgorithm;
@@ -31,6 +30,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.jr.ob.JSON;
 
 class InspectCommandTest {
     private static final int COUNT = 20;
@@ -41,17 +41,8 @@ class InspectCommandTest {
     private Path directory;
 
     private record Outcome(int exitCode, String out, String err) {
-        List<Map<String, Object>> objects() throws IOException {
-            final JSON parser = JSON.std;
-            return out.lines()
-                    .map(line -> {
-                        try {
-                            return parser.mapFrom(line);
-                        } catch (final IOException e) {
-                            throw new AssertionError("line=" + line, e);
-                        }
-                    })
-                    .toList();
+        List<Map<String, Object>> objects() {
+            return out.lines().map(JSON.std::mapFrom).toList();
         }
     }
 

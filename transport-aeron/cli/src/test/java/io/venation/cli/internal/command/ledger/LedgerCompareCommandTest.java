@@ -3,7 +3,6 @@ package io.venation.cli.internal.command.ledger;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.CommandRun;
 import io.venation.ledger.Epoch;
 import io.venation.node.Statement;
@@ -22,6 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.jr.ob.JSON;
 
 /** Compares records that the test writes as docs/internals/formats and docs/internals/protocols define them. */
 final class LedgerCompareCommandTest {

@@ -3,7 +3,6 @@ package io.venation.cli.internal.command.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.Forked;
 import io.venation.kafka.MavenJars;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.jr.ob.JSON;
 
 /** Runs Kafka's own verifiable clients behind HAProxy, through kills, switchovers and failovers. */
 @Tag("long")
