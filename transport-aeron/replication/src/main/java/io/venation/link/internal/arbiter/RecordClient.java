@@ -24,7 +24,11 @@ public final class RecordClient {
         /** The record is as new as the request. An earlier request of this site can still change it. */
         READ,
         /** The record is the one that the request has written. No earlier request can change it. */
-        CONFIRMED
+        CONFIRMED;
+
+        public boolean hasRecord() {
+            return this == READ || this == CONFIRMED;
+        }
     }
 
     private final Arbiter arbiter;

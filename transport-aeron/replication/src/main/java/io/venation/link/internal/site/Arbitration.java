@@ -47,6 +47,7 @@ public final class Arbitration implements Ownership {
 
     private final SiteStreams site;
     private final RecordClient client;
+    private final RecordCheck check;
     private final Catalog catalog;
     private final Gathering gathering = new Gathering();
 
@@ -58,6 +59,9 @@ public final class Arbitration implements Ownership {
     /** Each site is the owner of a record without streams. */
     private boolean isOwner;
 
+    /** The first error of an arbiter that is still down. */
+    private String failure = "";
+
     private String problem = "";
     private String fault = "";
 
@@ -65,6 +69,7 @@ public final class Arbitration implements Ownership {
         this.site = site;
         this.settings = settings;
         catalog = new Catalog(site);
+        check = new RecordCheck(site, settings.silenceNs());
         client = new RecordClient(settings.arbiter(), site.env.clock(), site.env.turns()::wake);
         turnNs = site.env.clock().nanoTime() - TURN_NS;
     }
@@ -154,11 +159,12 @@ public final class Arbitration implements Ownership {
         forEachSeat((stream, seat) ->
                 seat.observe(isForeign(stream.name, seat.streamId()) ? null : rows.get(stream.name), nowNs));
         isOwner = record != null && (rows.isEmpty() || seats().stream().anyMatch(seat -> seat.tag() == record.owner()));
+        if (answer.hasRecord()) {
+            check.onAnswer(record, nowNs);
+        }
         updateProblem();
-        final boolean isConfirmed = answer == RecordClient.Answer.CONFIRMED;
-        forEachSeat((_, seat) -> seat.store(isConfirmed, health(seat)));
+        forEachSeat((_, seat) -> seat.store(answer, health(seat)));
         if (record != null) {
-            forEachSeat((_, seat) -> seat.askIfRowIsLost());
             catalog.follow(rows.keySet(), nowNs);
             if (isOwner && client.problem().isEmpty()) {
                 forEachSeat((_, seat) -> seat.invite());
@@ -175,9 +181,13 @@ public final class Arbitration implements Ownership {
 
     private void updateProblem() {
         final boolean isDown = client.failingNs() >= settings.silenceNs();
-        if (isDown == problem.isEmpty()) {
-            problem = isDown ? client.problem().isEmpty() ? RecordClient.SILENT : client.problem() : "";
-            site.options.log().accept(isDown ? "the arbiter cannot be used: " + problem : "the arbiter works again");
+        if (isDown == failure.isEmpty()) {
+            failure = isDown ? client.problem().isEmpty() ? RecordClient.SILENT : client.problem() : "";
+        }
+        final String next = isDown ? failure : check.problem();
+        if (!next.equals(problem)) {
+            problem = next;
+            site.options.log().accept(next.isEmpty() ? "the arbiter works again" : "the arbiter cannot be used: " + next);
         }
     }
 

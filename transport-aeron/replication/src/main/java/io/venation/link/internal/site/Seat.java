@@ -1,5 +1,7 @@
 package io.venation.link.internal.site;
 
+import io.venation.link.internal.arbiter.RecordClient;
+import io.venation.link.internal.arbiter.Generations;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
@@ -30,6 +32,7 @@ import java.util.concurrent.TimeUnit;
  *   <li>It stops awaiting one only after its own compare-and-set without that directory is confirmed.
  *   <li>Only an intact member in the recorded epoch takes over, and it shrinks the set to itself.
  *   <li>The original first awaits a new site, then lets it catch up, and only then asks to record it.
+ *   <li>It replaces a lost row only after each peer has stored the start of its new series of {@link Generations}.
  * </ol>
  */
 final class Seat {
@@ -53,8 +56,8 @@ final class Seat {
     /** Of the last record; null if that lacks the stream. */
     private Row row;
 
-    /** Whether this original has had a row, has found it missing or older, and has then asked its peers. */
-    private boolean hasAsked;
+    /** The highest generation that a connected peer with the permission to promote reports. */
+    private long heardGeneration;
 
     private long tag;
     private UUID joiningEpoch;
@@ -175,14 +178,35 @@ final class Seat {
         }
     }
 
-    /** Call this after {@link #observe} has got a record. A member can have taken over since its last report, before the row was lost. */
-    void askIfRowIsLost() {
-        final boolean isLost = leads() && !isCurrent() && members().generation() > 0;
-        if (isLost && !hasAsked) {
-            stream.ask();
-            stream.wake();
+    void hear(final List<Heard> heard) {
+        heardGeneration = 0;
+        for (final Heard each : heard) {
+            if (each.peer().mayPromote()) {
+                heardGeneration = Math.max(heardGeneration, each.report().inquiry().generation());
+            }
         }
-        hasAsked = isLost;
+    }
+
+    /** Returns the highest generation that this site has stored. */
+    long generation() {
+        return members().generation();
+    }
+
+    /** Returns whether a peer has seen a later row than this site. */
+    boolean lacksRowOfPeer() {
+        return Generations.isOfRow(heardGeneration) && heardGeneration > generation();
+    }
+
+    /** Returns the generation to store. An original without a current row begins a series above all rows that any site knows. */
+    private long highestGeneration(final boolean hasAnswer, final Members.Health health) {
+        final long known = Math.max(generation(), Generations.startOf(heardGeneration));
+        if (row != null && row.generation() >= known) {
+            return row.generation();
+        }
+        final long highest = Math.max(known, heardGeneration);
+        return hasAnswer && leads() && !health.isDeleted() && Generations.isOfRow(highest)
+                ? Generations.nextStart(highest)
+                : known;
     }
 
     private long originalSilentNs(final long nowNs) {
@@ -235,11 +259,12 @@ final class Seat {
         return leads() && members().awaited().stream().anyMatch(member -> watch.stalledNs(member) >= patienceNs);
     }
 
-    /** Stores what the last record means for the writers. {@code isConfirmed} is true if that record is this site's own last request. */
-    void store(final boolean isConfirmed, final Members.Health health) throws IOException {
+    /** Stores what the last record means for the writers. */
+    void store(final RecordClient.Answer answer, final Members.Health health) throws IOException {
         if (tag == 0) {
             return;
         }
+        final boolean isConfirmed = answer == RecordClient.Answer.CONFIRMED;
         if (isNamedOriginal() && !leads() && isNew(row.epochId())) {
             takeOver();
         }
@@ -250,7 +275,7 @@ final class Seat {
                 health.isDeleted() ? known.withSet(0, known.awaited()) : leads() ? setOf(known, isConfirmed) : known;
         final Members next = new Members(
                 tag,
-                Math.max(known.generation(), row == null ? 0 : row.generation()),
+                highestGeneration(answer.hasRecord(), health),
                 set.size(),
                 set.awaited(),
                 settings.minimum(),
@@ -476,12 +501,12 @@ final class Seat {
             if (report == null || report.journal() == null) {
                 return report != null && report.kind() != Report.Kind.UNKNOWN;
             }
-            if (hasAsked && !stream.hasAnswered(link.sink().reports())) {
-                return false;
-            }
             final Report.Journal other = report.journal();
             if (isBlank() && other.durable() == 0 && !other.streamId().equals(streamId())) {
                 return true; // two former owners have created an empty stream, and the record chooses one
+            }
+            if (!refusesEarlierRows(link, report)) {
+                return false;
             }
             return switch (state.lineage.relationOf(other.lineage())) {
                 case SAME ->
@@ -493,6 +518,13 @@ final class Seat {
                 case NEWER, CONFLICT -> false;
             };
         });
+    }
+
+    /** Returns whether a peer cannot take over by any row that has existed so far. Its report is then also recent enough. */
+    private boolean refusesEarlierRows(final SiteStreams.Link link, final Report report) {
+        return !report.inquiry().hasArbiter()
+                || !stream.site.env.trust().mayPromote(link.peer(), stream.name)
+                || (report.inquiry().generation() == generation() && !Generations.isOfRow(generation()));
     }
 
     /** Returns the row with which this site takes the stream over, or null if it must not. */

@@ -374,6 +374,9 @@ final class SiteStream implements AutoCloseable {
     private void takeRole(final long nowNs) throws IOException {
         checkIdentity(nowNs);
         final List<Heard> heard = meetPeers();
+        if (seat != null) {
+            seat.hear(heard);
+        }
         handover.decide(heard, nowNs);
         succession.decide(heard, nowNs);
         final SiteState state = served.control.state();
@@ -540,6 +543,9 @@ final class SiteStream implements AutoCloseable {
                         .map(other -> other.inquiry().question())
                         .toList()
                 : report.inquiry().answered();
+        final long generation = isCurrent && seat() != null
+                ? seat.generation()
+                : report.inquiry().generation();
         final Report next = new Report(
                 site.options.name(),
                 kind,
@@ -548,7 +554,7 @@ final class SiteStream implements AutoCloseable {
                 succession.request(),
                 handover.refused(),
                 handover.refusal(),
-                new Report.Inquiry(question, answered, fault, arbiterName()));
+                new Report.Inquiry(question, answered, fault, arbiterName(), generation));
         if (!next.equals(report)) {
             report = next;
             site.onChange();

@@ -141,6 +141,7 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
                                         .map(other -> other.inquiry().question())
                                         .toList(),
                                 "",
+                                0,
                                 0));
             }
         } catch (final IOException e) {

@@ -44,10 +44,11 @@ public record Report(
      * @param answered the questions that this site had received when it made the report.
      * @param fault    the error that has ended its last decision, or why it cannot continue as the original; otherwise an empty text.
      * @param arbiter  an odd hash of the key at its arbiter; without one, 2 if its streams move together, and otherwise 0.
+     * @param generation the highest of the stream's row that it has stored; 0 without an arbiter.
      */
-    public record Inquiry(long question, List<Long> answered, String fault, int arbiter) {
+    public record Inquiry(long question, List<Long> answered, String fault, int arbiter, long generation) {
         private static final int FAULT_LIMIT = 200;
-        static final Inquiry NONE = new Inquiry(0, List.of(), "", 0);
+        static final Inquiry NONE = new Inquiry(0, List.of(), "", 0, 0);
 
         public Inquiry {
             answered = answered.stream()
@@ -58,6 +59,10 @@ public record Report(
             fault = PrintableText.of(fault.substring(0, Math.min(fault.length(), FAULT_LIMIT)));
         }
 
+        public boolean hasArbiter() {
+            return (arbiter & 1) == 1;
+        }
+
         private void write(final DataOutput out) throws IOException {
             out.writeLong(question);
             out.writeByte(answered.size());
@@ -66,6 +71,7 @@ public record Report(
             }
             out.writeUTF(fault);
             out.writeInt(arbiter);
+            out.writeLong(generation);
         }
 
         private static Inquiry read(final DataInput in) throws IOException {
@@ -74,7 +80,7 @@ public record Report(
             for (int count = in.readUnsignedByte(); count > 0; count--) {
                 answered.add(in.readLong());
             }
-            return new Inquiry(question, answered, in.readUTF(), in.readInt());
+            return new Inquiry(question, answered, in.readUTF(), in.readInt(), Fields.readCount(in, Long.MAX_VALUE / 2));
         }
     }
 
