@@ -51,7 +51,7 @@ final class Keeper implements AutoCloseable {
     private static final Phase NO_WRITER = new Starting("its writer has not started");
     private static final Phase UNCONFIRMED = new Starting(
             "this original has earlier messages that no other site has confirmed. Connect one, or call continueAlone() if it is lost");
-    private static final Phase UNRECORDED = new Starting("the arbiter does not name this site as the original");
+    private static final Phase UNRECORDED = new Starting("the arbiter has not confirmed this site as the original");
     private static final Phase ISOLATED =
             new Refusing("this original reaches neither its arbiter nor another site. Append at the other site", null);
     private static final Phase NOT_ORIGINAL =
@@ -214,7 +214,8 @@ final class Keeper implements AutoCloseable {
         }
         if (!state.isWritable()) {
             enter(NOT_ORIGINAL);
-        } else if (!state.invitesWriters() && state.members.size() == 0) {
+        } else if (!state.invitesWriters()
+                && (state.members.size() == 0 || state.members.health().problem().isEmpty())) {
             enter(UNRECORDED);
             closeAppender(); // a forced promotion needs the journal
         } else if (appender == null && !openAppender()) {

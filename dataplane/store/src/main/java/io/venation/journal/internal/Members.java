@@ -30,7 +30,7 @@ public record Members(
      * Describes the site's relation to its arbiter. No acknowledgement depends on it.
      *
      * @param isMember   whether the last record has this directory in the set.
-     * @param isIsolated whether this original reaches neither the arbiter nor a member.
+     * @param isIsolated whether this original reaches neither the arbiter nor a member, or has not been confirmed by them since its start.
      * @param isPaused   whether the operator has paused automatic failover.
      * @param isDeleted  whether the record lists the stream as deleted.
      * @param problem    why the arbiter cannot be used, or an empty text.
@@ -48,6 +48,12 @@ public record Members(
 
     public Members withSet(final int nextSize, final List<Long> nextAwaited) {
         return new Members(directory, generation, nextSize, nextAwaited, minimum, overruled, health);
+    }
+
+    /** Returns the values for an original that has not heard its arbiter or its members yet. */
+    public Members isolated() {
+        final Health next = new Health(health.isMember(), true, health.isPaused(), health.isDeleted(), "");
+        return new Members(directory, generation, size, awaited, minimum, overruled, next);
     }
 
     public Members overruling(final UUID epochId) {

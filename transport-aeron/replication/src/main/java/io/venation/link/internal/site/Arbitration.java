@@ -195,7 +195,7 @@ public final class Arbitration implements Ownership {
         final ArbiterRecord record = client.record();
         return new Members.Health(
                 record == null ? seat.health().isMember() : seat.isMember(),
-                !problem.isEmpty() && seat.leads() && seat.hearsNoMember(),
+                seat.leads() && (!seat.isConfirmed() || (!problem.isEmpty() && seat.hearsNoMember())),
                 record != null && record.isPaused(),
                 record == null ? seat.health().isDeleted() : isDeleted(seat.streamId()),
                 problem);

@@ -59,6 +59,9 @@ final class Seat {
     /** The highest generation that a connected peer with the permission to promote reports. */
     private long heardGeneration;
 
+    /** Whether the arbiter or the set has shown, since the journal was opened, that no other site has taken over. */
+    private boolean isConfirmed;
+
     private long tag;
     private UUID joiningEpoch;
 
@@ -172,10 +175,37 @@ final class Seat {
             joining.clear();
             joiningEpoch = control.state().epoch().id();
         }
+        isConfirmed = isConfirmed || !leads() || isRecorded() || isFollowedBySet();
         final long silentNs = isRecorded() ? 0 : originalSilentNs(nowNs);
         if (silentNs < nowNs - servedNs) {
             servedNs = nowNs - silentNs;
         }
+    }
+
+    /** Keeps the clients away from an original that has just started, because a member can have replaced it meanwhile. */
+    void doubtRole() throws IOException {
+        if (leads() && !members().awaited().isEmpty()) {
+            control.update(state -> state.members = state.members.isolated());
+        }
+    }
+
+    private boolean isFollowedBySet() {
+        final List<Long> following = new ArrayList<>();
+        for (final SiteStreams.Link link : stream.site.links) {
+            final Report report = stream.reportOf(link);
+            final Report.Journal other = report == null ? null : report.journal();
+            if (other != null
+                    && other.isCopy()
+                    && !other.isFenced()
+                    && other.lineage().equals(control.state().lineage)) {
+                following.add(other.site().tag());
+            }
+        }
+        return following.containsAll(members().awaited());
+    }
+
+    boolean isConfirmed() {
+        return isConfirmed;
     }
 
     void hear(final List<Heard> heard) {
@@ -264,7 +294,7 @@ final class Seat {
         if (tag == 0) {
             return;
         }
-        final boolean isConfirmed = answer == RecordClient.Answer.CONFIRMED;
+        final boolean isOwnWrite = answer == RecordClient.Answer.CONFIRMED;
         if (isNamedOriginal() && !leads() && isNew(row.epochId())) {
             takeOver();
         }
@@ -272,7 +302,7 @@ final class Seat {
         final Members known =
                 members().directory() == tag ? members() : members().unrecorded();
         final Members set =
-                health.isDeleted() ? known.withSet(0, known.awaited()) : leads() ? setOf(known, isConfirmed) : known;
+                health.isDeleted() ? known.withSet(0, known.awaited()) : leads() ? setOf(known, isOwnWrite) : known;
         final Members next = new Members(
                 tag,
                 highestGeneration(answer.hasRecord(), health),
@@ -281,7 +311,7 @@ final class Seat {
                 settings.minimum(),
                 isRecorded() ? null : known.overruled(),
                 health);
-        final boolean endsAlone = isConfirmed
+        final boolean endsAlone = isOwnWrite
                 && isRecorded()
                 && Watermark.isAlone(state)
                 && row.members().size() == 1;
@@ -298,10 +328,10 @@ final class Seat {
                 && !control.state().departures.containsKey(epochId);
     }
 
-    private Members setOf(final Members known, final boolean isConfirmed) {
+    private Members setOf(final Members known, final boolean isOwnWrite) {
         if (row == null) { // no site can take such a stream over
             final List<Long> awaited = new ArrayList<>(known.awaited());
-            if (isConfirmed) {
+            if (isOwnWrite) {
                 awaited.removeAll(restored);
                 restored.clear();
             }
@@ -314,7 +344,7 @@ final class Seat {
                     .filter(site -> !known.awaited().contains(site))
                     .forEach(restored::add);
         }
-        final List<Long> awaited = new ArrayList<>(mayStopAwaiting(isConfirmed) ? joining.keySet() : known.awaited());
+        final List<Long> awaited = new ArrayList<>(mayStopAwaiting(isOwnWrite) ? joining.keySet() : known.awaited());
         if (isCurrent() && !isRecorded()) {
             return known.withSet(0, awaited);
         }
@@ -334,8 +364,8 @@ final class Seat {
         return watch.stalledNs(site) >= settings.silenceNs();
     }
 
-    private boolean mayStopAwaiting(final boolean isConfirmed) {
-        return isConfirmed && isRecorded();
+    private boolean mayStopAwaiting(final boolean isOwnWrite) {
+        return isOwnWrite && isRecorded();
     }
 
     /** Keeps the watermark, which would fall if the set grows. */

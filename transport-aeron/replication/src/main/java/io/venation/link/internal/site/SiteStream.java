@@ -295,6 +295,9 @@ final class SiteStream implements AutoCloseable {
             final long nowNs = site.env.clock().nanoTime();
             identityNs = nowNs - IDENTITY_NS; // due in this turn, which has read the clock earlier
             seat = site.arbitration == null ? null : new Seat(this, site.arbitration.settings, nowNs);
+            if (seat != null) {
+                attempt(seat::doubtRole);
+            }
         }
         if (served != null && !site.links.isEmpty()) {
             served.control.notePeer(true);
