@@ -36,7 +36,7 @@ public record ArbiterRecord(long owner, boolean isPaused, Map<String, Row> rows,
      * Describes one stream.
      *
      * @param stream     the last eight bytes of its id. A site that was cut off can have created another stream with this name.
-     * @param generation rises with each change of the epoch or the members.
+     * @param generation rises with each change of the epoch or the members. It is 0 while the set {@linkplain #isForming forms}.
      * @param epochId    in which the original leads, or will lead as soon as it learns of this row.
      * @param position   each member has had the frames before it.
      * @param members    the in-sync set, which begins with the original.
@@ -44,6 +44,11 @@ public record ArbiterRecord(long owner, boolean isPaused, Map<String, Row> rows,
     public record Row(long stream, long generation, UUID epochId, long position, List<Long> members) {
         public boolean describes(final UUID streamId) {
             return stream == streamId.getLeastSignificantBits();
+        }
+
+        /** Returns whether this new stream acknowledges nothing yet, because it waits for the members of the other streams. */
+        public boolean isForming() {
+            return generation == 0;
         }
 
         public long original() {

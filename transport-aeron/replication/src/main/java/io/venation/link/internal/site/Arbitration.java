@@ -1,5 +1,8 @@
 package io.venation.link.internal.site;
 
+import java.util.stream.Collectors;
+import java.util.HashSet;
+import java.util.Set;
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.Members;
 import io.venation.link.internal.arbiter.Arbiter;
@@ -55,6 +58,11 @@ public final class Arbitration implements Ownership {
     private final Map<String, Long> leaving = new HashMap<>();
 
     private long turnNs;
+
+    /** The number of rows that are forming, and when it has last changed. */
+    private long formingCount;
+
+    private long formingNs;
 
     /** Each site is the owner of a record without streams. */
     private boolean isOwner;
@@ -160,6 +168,9 @@ public final class Arbitration implements Ownership {
                 seat.observe(isForeign(stream.name, seat.streamId()) ? null : rows.get(stream.name), nowNs));
         isOwner = record != null && (rows.isEmpty() || seats().stream().anyMatch(seat -> seat.tag() == record.owner()));
         if (answer.hasRecord()) {
+            final long count = rows.values().stream().filter(Row::isForming).count();
+            formingNs = count == formingCount && count > 0 ? formingNs : nowNs;
+            formingCount = count;
             check.onAnswer(record, nowNs);
         }
         updateProblem();
@@ -255,6 +266,13 @@ public final class Arbitration implements Ownership {
                 isOwner || !seized.isEmpty() || site.streams().stream().anyMatch(stream -> claims(stream, isAbandoned));
         final Map<String, Row> rows = new HashMap<>(record.rows());
         final List<UUID> deleted = new ArrayList<>(record.deleted());
+        final Set<String> partners = partners(nowNs);
+        if (owns) {
+            final boolean isForced = seats().stream().anyMatch(Seat::overrules);
+            rows.entrySet()
+                    .removeIf(row -> lacks(row.getKey())
+                            && (row.getValue().isForming() || (isForced && !isAtPeer(row.getKey()))));
+        }
         forEachSeat((stream, seat) -> {
             if (isDeleted(seat.streamId())) { // its name can belong to a new stream
                 return;
@@ -264,7 +282,7 @@ public final class Arbitration implements Ownership {
                 rows.computeIfPresent(stream.name, (_, row) -> isForeign ? row : null);
                 deleted.add(seat.streamId());
             } else if (!isVoid(stream)) {
-                final Row row = seat.propose(owns && !isForeign);
+                final Row row = seat.propose(owns && !isForeign, partners);
                 rows.compute(stream.name, (_, recorded) -> row == null && isForeign ? recorded : row);
             }
         });
@@ -289,6 +307,24 @@ public final class Arbitration implements Ownership {
         return isChanged || renews ? new ArbiterRecord(owner, record.isPaused(), rows, deleted) : null;
     }
 
+    /** Returns the sites for which the new streams wait. That ends when no stream has got its set for the time of a silence. */
+    private Set<String> partners(final long nowNs) {
+        final boolean isLate = formingCount > 0 && nowNs - formingNs >= settings.silenceNs();
+        return isLate || seats().stream().noneMatch(Seat::isBeginning)
+                ? Set.of()
+                : seats().stream().flatMap(seat -> seat.heardMembers().stream()).collect(Collectors.toSet());
+    }
+
+    private boolean lacks(final String name) {
+        return site.stream(name) == null || site.stream(name).streamId() == null;
+    }
+
+    private boolean isAtPeer(final String name) {
+        return site.exchanges.stream()
+                .map(exchange -> exchange.received(name))
+                .anyMatch(report -> report != null && report.journal() != null);
+    }
+
     /** A site becomes the owner if the operator has moved a stream to it, or if it leads one and no site renews the record. */
     private boolean claims(final SiteStream stream, final boolean isAbandoned) {
         final Seat seat = stream.seat();
@@ -300,12 +336,14 @@ public final class Arbitration implements Ownership {
 
     /** Returns the rows of all streams that this site does not lead, if none has a working original and it may take each over. */
     private Map<String, Row> seize(final ArbiterRecord record, final long nowNs) {
+        final Set<String> needed = new HashSet<>(record.rows().keySet());
+        needed.removeIf(name -> record.rows().get(name).isForming() && lacks(name));
         final List<SiteStream> others = site.streams().stream()
-                .filter(stream -> record.rows().containsKey(stream.name)
+                .filter(stream -> needed.contains(stream.name)
                         && (stream.seat() == null || !stream.seat().hasOrGetsRow()))
                 .toList();
         if (others.isEmpty()
-                || !site.names().containsAll(record.rows().keySet())
+                || !Set.copyOf(site.names()).containsAll(needed)
                 || others.stream().anyMatch(stream -> stream.unservedNs(nowNs) < settings.silenceNs())) {
             return Map.of();
         }

@@ -1,5 +1,6 @@
 package io.venation.link.internal.site;
 
+import java.util.stream.Collectors;
 import io.venation.link.internal.arbiter.RecordClient;
 import io.venation.link.internal.arbiter.Generations;
 import io.venation.journal.FrameJournal;
@@ -32,7 +33,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>It stops awaiting one only after its own compare-and-set without that directory is confirmed.
  *   <li>Only an intact member in the recorded epoch takes over, and it shrinks the set to itself.
  *   <li>The original first awaits a new site, then lets it catch up, and only then asks to record it.
- *   <li>It replaces a lost row only after each peer has stored the start of its new series of {@link Generations}.
+ *   <li>A new stream acknowledges nothing until the members of the other streams have joined, or have had the time for that.
+ *   <li>The original replaces a lost row only after each peer has stored the start of its new series of {@link Generations}.
  * </ol>
  */
 final class Seat {
@@ -349,7 +351,7 @@ final class Seat {
             return known.withSet(0, awaited);
         }
         awaited.addAll(row.without(tag));
-        return known.withSet(isCurrent() ? workingSize() : known.size(), awaited);
+        return known.withSet(!isCurrent() ? known.size() : row.isForming() ? 0 : workingSize(), awaited);
     }
 
     /** A silent member stays in a set of the minimum size. It then does not count, so that the writers are refused. */
@@ -396,7 +398,7 @@ final class Seat {
 
     /** Begins to await the sites that have nearly caught up. */
     void invite() throws IOException {
-        if (!isRecorded() || members().size() == 0) {
+        if (!isRecorded() || (members().size() == 0 && !row.isForming())) {
             return;
         }
         for (final long site : watch.candidates()) {
@@ -430,8 +432,34 @@ final class Seat {
                         && (!row.epochId().equals(state.epoch().id()) || Watermark.isAlone(state)));
     }
 
-    /** Returns the row that this site wants to have recorded, or null for none. */
-    Row propose(final boolean isOwner) throws IOException {
+    /** Returns whether this original has a forced take-over to record. */
+    boolean overrules() {
+        return succeeds() && control.state().epoch().cause() == StreamEpoch.Cause.TAKE_OVER;
+    }
+
+    /** Returns the names of the other members that this original hears. */
+    Set<String> heardMembers() {
+        return isRecorded()
+                ? namesOf(row.without(tag).stream()
+                        .filter(member -> watch.silentNs(member) < settings.silenceNs())
+                        .toList())
+                : Set.of();
+    }
+
+    private Set<String> namesOf(final List<Long> tags) {
+        return stream.served.peers.list().stream()
+                .filter(peer -> tags.contains(peer.entry().directoryTag()))
+                .map(peer -> peer.name)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns whether this is the original of a stream that has never had an in-sync set. */
+    boolean isBeginning() {
+        return leads() && generation() == 0;
+    }
+
+    /** Returns the row that this site wants to have recorded, or null for none. A new stream waits for the sites with the names in {@code partners}. */
+    Row propose(final boolean isOwner, final Set<String> partners) throws IOException {
         if (!leads() || tag == 0) {
             return row;
         }
@@ -445,13 +473,13 @@ final class Seat {
                                             && members().generation() == 0
                                             && (isBlank() || stream.hasCreated(streamId()))))
                             && stream.served.isInPlace()
-                    ? alone()
+                    ? isBeginning() && !isForced && !partners.isEmpty() ? forming() : alone()
                     : null; // an older row would let a dropped member take over
         }
         if (succeeds()) {
             return isForced || !isOrderly(state.lineage) ? alone() : successor(state);
         }
-        return isRecorded() && isOwner ? (isForced && row.members().size() > 1 ? alone() : renewal()) : row;
+        return isRecorded() && isOwner ? (isForced && row.members().size() > 1 ? alone() : renewal(partners)) : row;
     }
 
     private long nextGeneration() {
@@ -465,6 +493,10 @@ final class Seat {
     private Row alone() {
         joining.clear();
         return newRow(nextGeneration(), control.state().epoch().id(), control.durable(), List.of(tag));
+    }
+
+    private Row forming() {
+        return newRow(0, control.state().epoch().id(), 0, List.of(tag));
     }
 
     /** Returns whether only switchovers have led from the recorded epoch to this one. The members then still have all that they had. */
@@ -485,7 +517,7 @@ final class Seat {
                 List.copyOf(members.subList(0, Math.min(members.size(), JournalControl.PEER_LIMIT + 1))));
     }
 
-    private Row renewal() {
+    private Row renewal(final Set<String> partners) {
         final UUID epochId = row.epochId();
         joining.keySet().removeIf(site -> row.members().contains(site) || isSilent(site) || watch.beganLate(site));
         final List<Long> members = new ArrayList<>(row.members());
@@ -499,12 +531,15 @@ final class Seat {
                 members.remove(Long.valueOf(member));
             }
         }
+        if (row.isForming() && !namesOf(members).containsAll(partners)) {
+            return row;
+        }
         long position = control.durable();
         for (final long member : members.subList(1, members.size())) {
             position = Math.min(position, control.confirmedBy(member, epochId));
         }
         return newRow(
-                members.equals(row.members()) ? row.generation() : nextGeneration(),
+                members.equals(row.members()) && !row.isForming() ? row.generation() : nextGeneration(),
                 epochId,
                 Math.max(position, row.position()),
                 List.copyOf(members));
@@ -559,7 +594,7 @@ final class Seat {
 
     /** Returns the row with which this site takes the stream over, or null if it must not. */
     Row seize() throws IOException {
-        if (!isMember()
+        if (!(isMember() || (isCurrent() && row.isForming()))
                 || !control.state().lineage.contains(row.epochId())
                 || control.durable() < Math.max(row.position(), control.expectedEnd())
                 || control.damaged() != JournalControl.NOT_DAMAGED
