@@ -71,6 +71,7 @@ public final class LinkAgent implements Agent, AutoCloseable {
             throw e;
         }
         turns.open(() -> Closing.all(
+                this::prepareToLeave,
                 () -> CloseHelper.closeAll(credentials, server),
                 streams(),
                 this::leave,
@@ -156,7 +157,13 @@ public final class LinkAgent implements Agent, AutoCloseable {
                 copies);
     }
 
-    /** If this fails, the original drops this site after its silence. */
+    private void prepareToLeave() {
+        if (site != null) {
+            site.prepareDeparture();
+        }
+    }
+
+    /** If this fails, the other sites act after the silence of this one. */
     private void leave() {
         if (site != null) {
             site.depart()

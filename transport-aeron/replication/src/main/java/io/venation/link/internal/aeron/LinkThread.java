@@ -28,6 +28,9 @@ import org.agrona.concurrent.SystemNanoClock;
 
 /** Runs the {@link LinkAgent} of a site on a thread of its own, because it waits for the disk. Any thread. */
 public final class LinkThread implements AutoCloseable {
+    /** If a member still lacks frames after this time, the stop of an original becomes an ordinary failover. */
+    private static final long HANDOVER_NS = TimeUnit.SECONDS.toNanos(2);
+
     private final PlaneContext settings;
     private final IntSupplier invoker;
     private final IdleStrategy idle;
@@ -98,6 +101,10 @@ public final class LinkThread implements AutoCloseable {
         }
         if (settings.closeTimeoutNs() > 0) {
             drain(link.source());
+        }
+        final long stopNs = System.nanoTime();
+        while (link.site() != null && link.site().awaitsMembers() && System.nanoTime() - stopNs < HANDOVER_NS) {
+            turn();
         }
         release(null);
     }

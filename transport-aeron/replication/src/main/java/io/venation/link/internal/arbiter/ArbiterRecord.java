@@ -17,13 +17,16 @@ import java.util.zip.CRC32C;
 /**
  * The value at the arbiter. A site appears in it as the tags of its directories, one for each stream.
  *
- * @param owner    a directory of the site that renews the record, and to which all streams move.
+ * @param owner    a directory of the site that renews the record, and to which all streams move; or {@link #NO_OWNER}.
  * @param isPaused whether no site may take over by itself.
  * @param rows     by the names of the streams.
  * @param deleted  the ids of the last 1,024 deleted streams, the oldest first. Each site that has one deletes it too.
  */
 public record ArbiterRecord(long owner, boolean isPaused, Map<String, Row> rows, List<UUID> deleted) {
-    public static final ArbiterRecord EMPTY = new ArbiterRecord(0, false, Map.of(), List.of());
+    /** Shows that the owner has stopped, so that a member need not wait for its silence. */
+    public static final long NO_OWNER = 0;
+
+    public static final ArbiterRecord EMPTY = new ArbiterRecord(NO_OWNER, false, Map.of(), List.of());
 
     private static final int DELETED_LIMIT = 1_024;
 
@@ -63,6 +66,10 @@ public record ArbiterRecord(long owner, boolean isPaused, Map<String, Row> rows,
     public ArbiterRecord {
         rows = Collections.unmodifiableMap(new TreeMap<>(rows));
         deleted = List.copyOf(deleted.subList(Math.max(0, deleted.size() - DELETED_LIMIT), deleted.size()));
+    }
+
+    public boolean isReleased() {
+        return owner == NO_OWNER && !rows.isEmpty();
     }
 
     /** Returns a value that differs from all others, because it has a random token. So no late request can match it by chance. */

@@ -57,6 +57,9 @@ public final class Arbitration implements Ownership {
     /** By stream: the tag with which this site leaves the set. */
     private final Map<String, Long> leaving = new HashMap<>();
 
+    /** The tag with which this site gives up the ownership, or {@link ArbiterRecord#NO_OWNER}. */
+    private long releasing;
+
     private long turnNs;
 
     /** The number of rows that are forming, and when it has last changed. */
@@ -259,7 +262,7 @@ public final class Arbitration implements Ownership {
 
     /** Returns the record to write now, or null. */
     private ArbiterRecord propose(final ArbiterRecord record, final long nowNs) {
-        final boolean isAbandoned = client.unchangedNs() >= settings.silenceNs();
+        final boolean isAbandoned = record.isReleased() || client.unchangedNs() >= settings.silenceNs();
         final Map<String, Row> seized =
                 !record.isPaused() && (isAbandoned || isOwner) ? seize(record, nowNs) : Map.of();
         final boolean owns =
@@ -344,13 +347,14 @@ public final class Arbitration implements Ownership {
                 .toList();
         if (others.isEmpty()
                 || !Set.copyOf(site.names()).containsAll(needed)
-                || others.stream().anyMatch(stream -> stream.unservedNs(nowNs) < settings.silenceNs())) {
+                || (!record.isReleased()
+                        && others.stream().anyMatch(stream -> stream.unservedNs(nowNs) < settings.silenceNs()))) {
             return Map.of();
         }
         final Map<String, Row> rows = new HashMap<>();
         forEachSeat((stream, seat) -> {
             if (others.contains(stream)) {
-                final Row row = seat.seize();
+                final Row row = seat.seize(record.isReleased());
                 if (row != null) {
                     rows.put(stream.name, row);
                 }
@@ -360,13 +364,25 @@ public final class Arbitration implements Ownership {
                 .filter(stream -> !rows.containsKey(stream.name))
                 .forEach(
                         stream -> stream.logOnce(
-                                "the original is silent, but this site does not take over, because it is not in sync or is damaged"));
+                                "the original is silent or has stopped, but this site does not take over, because it is not in sync or is damaged"));
         return rows.size() == others.size() ? rows : Map.of();
     }
 
-    /** Notes the sets that this site may leave. Call it while the journals are open. */
+    private boolean mayRelease() {
+        return isOwner
+                && !client.record().isPaused()
+                && seats().stream().allMatch(seat -> !seat.isCurrent() || seat.hasSuccessor());
+    }
+
+    /** Returns whether this owner could hand over at its stop, if the members had its last frames. */
+    boolean awaitsMembers() {
+        return mayRelease() && seats().stream().anyMatch(Seat::hasLaggingMember);
+    }
+
+    /** Notes the sets that this site may leave, and whether a member can replace it without a loss. */
     void prepareDeparture() {
         final long nowNs = site.env.clock().nanoTime();
+        releasing = mayRelease() && !awaitsMembers() ? client.record().owner() : ArbiterRecord.NO_OWNER;
         forEachSeat((stream, seat) -> {
             if (seat.mayLeave(nowNs)) {
                 leaving.put(stream.name, seat.tag());
@@ -374,9 +390,9 @@ public final class Arbitration implements Ownership {
         });
     }
 
-    /** Takes this site out of those sets. Its connections must have ended, because the original would admit it again. */
+    /** Takes this site out of those sets, and gives up its ownership. Its connections must have ended, because the original would admit it again. */
     CompletableFuture<?> depart() {
-        return leaving.isEmpty()
+        return leaving.isEmpty() && releasing == ArbiterRecord.NO_OWNER
                 ? CompletableFuture.completedFuture(null)
                 : RecordClient.change(settings.arbiter(), this::withoutThisSite);
     }
@@ -389,7 +405,8 @@ public final class Arbitration implements Ownership {
                         ? row
                         : new Row(
                                 row.stream(), row.generation() + 1, row.epochId(), row.position(), row.without(tag))));
-        return new ArbiterRecord(record.owner(), record.isPaused(), rows, record.deleted());
+        final long owner = record.owner() == releasing ? ArbiterRecord.NO_OWNER : record.owner();
+        return new ArbiterRecord(owner, record.isPaused(), rows, record.deleted());
     }
 
     @Override

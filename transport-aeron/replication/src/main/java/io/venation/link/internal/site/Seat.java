@@ -64,6 +64,9 @@ final class Seat {
     /** Whether the arbiter or the set has shown, since the journal was opened, that no other site has taken over. */
     private boolean isConfirmed;
 
+    /** Whether the original had stopped when this site last asked to take over. */
+    private boolean isSuccessor;
+
     private long tag;
     private UUID joiningEpoch;
 
@@ -392,7 +395,8 @@ final class Seat {
             final Members alone = members().unrecorded().withSet(1, List.of());
             journal.lead(journal.nextEpoch(row.epochId(), StreamEpoch.Cause.TAKE_OVER), state -> state.members = alone);
         }
-        stream.log("took the stream over, because the original was silent and this site was in sync");
+        stream.log("took the stream over, because the original " + (isSuccessor ? "has stopped" : "was silent")
+                + " and this site was in sync");
         stream.wake();
     }
 
@@ -593,7 +597,8 @@ final class Seat {
     }
 
     /** Returns the row with which this site takes the stream over, or null if it must not. */
-    Row seize() throws IOException {
+    Row seize(final boolean hasOriginalStopped) throws IOException {
+        isSuccessor = hasOriginalStopped;
         if (!(isMember() || (isCurrent() && row.isForming()))
                 || !control.state().lineage.contains(row.epochId())
                 || control.durable() < Math.max(row.position(), control.expectedEnd())
@@ -607,6 +612,22 @@ final class Seat {
                     ? null
                     : newRow(nextGeneration(), UUID.randomUUID(), row.position(), List.of(tag));
         }
+    }
+
+    /** Returns whether this is the recorded original, and a member is connected or the stream is too new to need one. */
+    boolean hasSuccessor() {
+        return isRecorded()
+                && (row.isForming()
+                        || control.peers().stream()
+                                .anyMatch(peer ->
+                                        peer.isStreaming() && row.members().contains(peer.directoryTag())));
+    }
+
+    /** Returns whether a member lacks frames that this original has written. */
+    boolean hasLaggingMember() {
+        return isRecorded()
+                && row.without(tag).stream()
+                        .anyMatch(member -> control.confirmedBy(member, row.epochId()) < control.written());
     }
 
     /** Returns whether this is a member whose original runs, and can do without it. */

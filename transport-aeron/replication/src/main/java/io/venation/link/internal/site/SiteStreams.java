@@ -283,7 +283,19 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
         return streams.get(name);
     }
 
-    /** Leaves the in-sync sets of a running original, so that its writers need not wait. Call it after the close. */
+    /** Returns whether further turns before the close can let a member take over at once, and with all frames. */
+    public boolean awaitsMembers() {
+        return arbitration != null && arbitration.awaitsMembers();
+    }
+
+    /** Decides what {@link #depart} does. Call it while the peers are still connected. */
+    public void prepareDeparture() {
+        if (arbitration != null) {
+            arbitration.prepareDeparture();
+        }
+    }
+
+    /** Tells the arbiter that this site has stopped, so that no other site waits for its silence. Call it after the close. */
     public CompletableFuture<?> depart() {
         return arbitration == null ? CompletableFuture.completedFuture(null) : arbitration.depart();
     }
@@ -371,9 +383,6 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
     /** Ends the connections to the peers, and releases the journals. Close the connections from the peers first. */
     @Override
     public void close() {
-        if (arbitration != null) {
-            arbitration.prepareDeparture();
-        }
         CloseHelper.close(ownership);
         CloseHelper.quietCloseAll(streams.values());
         streams.clear();

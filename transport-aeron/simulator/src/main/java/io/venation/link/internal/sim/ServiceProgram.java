@@ -52,6 +52,7 @@ final class ServiceProgram extends Program {
                         .map(peer -> new SiteStreams.Peer(
                                 world.hasKeys ? peer.name : peer.address, world.network.dialer(this, peer)))
                         .toList()));
+        own(site::prepareDeparture);
         if (listens) {
             world.network.listen(this, site.source()::accept);
         }

@@ -84,7 +84,7 @@ abstract class SiteCommand extends StorageCommand {
         plan.tcp = network.tcp();
         plan.log = console()::error;
         plan.countsFrames = true;
-        // A service stops at once. Its copies get the last frames after the next start.
+        // A service waits only for the sites that can take over. Other copies get the last frames after the next start.
         plan.context = new PlaneContext().closeTimeoutNs(0).errorHandler(ServeRunner::logUnlessFatal);
         plan(plan);
         network.refuseUnused();
