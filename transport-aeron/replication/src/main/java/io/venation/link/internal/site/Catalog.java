@@ -1,5 +1,11 @@
 package io.venation.link.internal.site;
 
+import io.venation.link.internal.wire.SiteFacts;
+import java.util.Objects;
+import java.util.HexFormat;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.Path;
+import java.nio.file.Files;
 import io.venation.frame.internal.PrintableText;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.JournalSearch;
@@ -26,6 +32,9 @@ final class Catalog implements AutoCloseable {
     /** Removes files, which can take longer than a failover. Null before the first deletion. */
     private Worker remover;
 
+    /** By stream: the tag of the directory that this site has run before any deletion. */
+    private final Map<String, Long> livingTags = new HashMap<>();
+
     private final Queue<String> problems = new ConcurrentLinkedQueue<>();
 
     Catalog(final SiteStreams site) {
@@ -37,12 +46,11 @@ final class Catalog implements AutoCloseable {
             site.options.log().accept(problem);
         }
         for (final SiteStream stream : List.copyOf(site.streams())) {
-            if (stream.streamId() != null
-                    && (site.ownership.isDeleted(stream.streamId()) || site.ownership.isVoid(stream))
-                    && !stream.allows(Order.DELETE)) { // that command deletes it
-                delete(stream, nowNs);
+            if (stream.streamId() != null) {
+                stream.attempt(() -> follow(stream, nowNs));
             }
         }
+        livingTags.keySet().removeIf(name -> site.stream(name) == null);
         addedNs.keySet().removeIf(name -> site.stream(name) != null || !names.contains(name));
         for (final String name : names) {
             final Long lastNs = addedNs.get(name);
@@ -59,6 +67,33 @@ final class Catalog implements AutoCloseable {
         }
     }
 
+    private void follow(final SiteStream stream, final long nowNs) throws IOException {
+        final SiteFacts facts = stream.served.peers.own.facts();
+        if (!site.ownership.isDeleted(stream.streamId()) && !site.ownership.isVoid(stream)) {
+            livingTags.put(stream.name, facts.tag());
+        } else if (site.options.directories().isRequired(stream.directory)) {
+            stream.logOnce(
+                    "the original has deleted or replaced the stream. This site keeps it, because it names the directory");
+        } else if (facts.tag() != 0 && !stream.allows(Order.DELETE)) { // that command deletes it
+            if (facts.ancestors().isEmpty() || Objects.equals(livingTags.get(stream.name), facts.tag())) {
+                delete(stream, nowNs);
+            } else {
+                setAside(stream, facts, nowNs);
+            }
+        }
+    }
+
+    /** A copied directory that appears after the deletion can be the last backup of its stream. */
+    private void setAside(final SiteStream stream, final SiteFacts facts, final long nowNs) throws IOException {
+        final Path kept =
+                stream.directory.resolveSibling(".restored-" + HexFormat.of().toHexDigits(facts.tag()));
+        Files.move(stream.directory, kept, StandardCopyOption.ATOMIC_MOVE);
+        site.list(nowNs);
+        stream.log("the stream was deleted, and this directory is a copy or a backup of it, so it is now " + kept
+                + ". To use its messages again, create the stream, and write the output of: venation link read --unacknowledged "
+                + kept);
+    }
+
     /** Returns the error after a colon, or an empty text. */
     private String tryAdd(final String name, final long nowNs) {
         try {
@@ -73,11 +108,6 @@ final class Catalog implements AutoCloseable {
     }
 
     private void delete(final SiteStream stream, final long nowNs) {
-        if (site.options.directories().isRequired(stream.directory)) {
-            stream.logOnce(
-                    "the original has deleted or replaced the stream. This site keeps it, because it names the directory");
-            return;
-        }
         try {
             if (remover != null && remover.oldestTask() != Worker.NO_TASK) { // it can be using the hidden name
                 return;
