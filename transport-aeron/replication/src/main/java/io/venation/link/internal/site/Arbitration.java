@@ -1,5 +1,6 @@
 package io.venation.link.internal.site;
 
+import org.agrona.CloseHelper;
 import java.util.stream.Collectors;
 import java.util.HashSet;
 import java.util.Set;
@@ -51,6 +52,7 @@ public final class Arbitration implements Ownership {
     private final SiteStreams site;
     private final RecordClient client;
     private final RecordCheck check;
+    private final DiskProbe probe;
     private final Catalog catalog;
     private final Gathering gathering = new Gathering();
 
@@ -81,6 +83,7 @@ public final class Arbitration implements Ownership {
         this.settings = settings;
         catalog = new Catalog(site);
         check = new RecordCheck(site, settings.silenceNs());
+        probe = new DiskProbe(site.env, settings.silenceNs());
         client = new RecordClient(settings.arbiter(), site.env.clock(), site.env.turns()::wake);
         turnNs = site.env.clock().nanoTime() - TURN_NS;
     }
@@ -165,6 +168,7 @@ public final class Arbitration implements Ownership {
             return 0;
         }
         turnNs = nowNs;
+        probe.doWork(site.streams(), nowNs);
         final ArbiterRecord record = client.record();
         final Map<String, Row> rows = record == null ? Map.of() : record.rows();
         forEachSeat((stream, seat) ->
@@ -220,7 +224,7 @@ public final class Arbitration implements Ownership {
         for (final SiteStream stream : site.streams()) {
             final Seat seat = stream.seat();
             final boolean leads = seat != null && seat.leads();
-            if (leads && seat.isFailing()) {
+            if (probe.isFailing() || (leads && seat.isFailing())) {
                 next = "its disk fails, hangs or has lost frames";
             } else if (leads && !problem.isEmpty() && seat.hearsNoMember()) {
                 next = "it reaches neither the arbiter nor a member";
@@ -239,7 +243,7 @@ public final class Arbitration implements Ownership {
     }
 
     private void request(final ArbiterRecord record, final long nowNs) {
-        final ArbiterRecord next = record == null || !client.isFresh() ? null : propose(record, nowNs);
+        final ArbiterRecord next = record == null || !client.isFresh() || !probe.isWorking() ? null : propose(record, nowNs);
         if (next != null) {
             client.write(next);
         } else if (client.idleNs()
@@ -411,7 +415,7 @@ public final class Arbitration implements Ownership {
 
     @Override
     public void close() {
-        catalog.close();
+        CloseHelper.closeAll(catalog, probe);
     }
 
     @Override
