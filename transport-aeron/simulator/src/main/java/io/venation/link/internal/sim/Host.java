@@ -71,6 +71,9 @@ final class Host {
     /** Whether the control file can be older than the segments. */
     boolean hasLostPower;
 
+    /** When its file system has died; {@link Long#MAX_VALUE} while it works. */
+    long diskDiedMs = Long.MAX_VALUE;
+
     long clockErrorMs;
 
     /** Whether the next process is killed within its first disk operations. */
@@ -159,6 +162,7 @@ final class Host {
         observer = disk.mount();
         bootMs = world.nowMs() - 1_000;
         hasLostPower = true;
+        diskDiedMs = Long.MAX_VALUE;
         world.roles.read(this);
     }
 

@@ -51,7 +51,16 @@ public enum LinkFault {
     /** Groups commit positions at each site that considers itself the original, as Kafka's consumers do. */
     GROUPS,
     /** A copy whose list of peers changes can also stop listening. */
-    NO_LISTEN;
+    NO_LISTEN,
+
+    /** With an arbiter, a file system refuses all writes until its machine restarts. */
+    DEAD_DISK,
+
+    /** The arbiter returns to an older record, after each site has seen the latest one. */
+    OLD_RECORD,
+
+    /** The operator moves to a second arbiter, and some sites keep the address of the first one for a long time. */
+    SECOND_ARBITER;
 
     /** Returns whether this kind changes how the sites and the operator react, and has no time of its own. */
     boolean isHabit() {

@@ -97,7 +97,7 @@ final class LinkWorld implements AutoCloseable {
                 case FAILOVER, DAMAGE -> 70;
                 case ARBITER -> 30;
                 case TOGETHER -> 15;
-                case LOST_RECORD -> 20;
+                case LOST_RECORD, DEAD_DISK, OLD_RECORD, SECOND_ARBITER -> 20;
                 default -> 50;
             };
             final boolean isDrawn = kind.isHabit()
@@ -107,7 +107,14 @@ final class LinkWorld implements AutoCloseable {
                 faults.add(kind);
             }
         }
-        faults.remove(has(LinkFault.ARBITER) ? LinkFault.TOGETHER : LinkFault.LOST_RECORD);
+        faults.removeAll(
+                has(LinkFault.ARBITER)
+                        ? EnumSet.of(LinkFault.TOGETHER)
+                        : EnumSet.of(
+                                LinkFault.LOST_RECORD,
+                                LinkFault.DEAD_DISK,
+                                LinkFault.OLD_RECORD,
+                                LinkFault.SECOND_ARBITER));
         final boolean isTogether = has(LinkFault.ARBITER) || has(LinkFault.TOGETHER);
         if (!isTogether) {
             faults.remove(LinkFault.SECOND_STREAM);

@@ -1,5 +1,7 @@
 package io.venation.link.internal.sim;
 
+import io.venation.journal.internal.SiteState;
+import java.util.Objects;
 import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
@@ -21,6 +23,14 @@ import java.util.function.Supplier;
 final class SimulatedArbiter {
     private static final int LATE_MS = 4_000;
 
+    /** A site notices a dead disk within this time: the interval of its probe, its silence, and some turns. */
+    private static final int DEAD_MS = 4_500;
+
+    /** Holds the record of one etcd. */
+    private static final class Server {
+        byte[] value = {};
+    }
+
     private final LinkWorld world;
     private final NavigableMap<Long, List<Runnable>> agenda = new TreeMap<>();
 
@@ -35,7 +45,17 @@ final class SimulatedArbiter {
 
     private final int minimum;
     private final int faultPercent;
-    private byte[] value = {};
+    /** By site: the server in its settings, if that is not the {@link #server} any more. */
+    private final Map<Host, Server> formerServers = new HashMap<>();
+
+    private Server server = new Server();
+    private byte[] backup = {};
+
+    /** The row with the highest generation at any server; null before the first, and from its loss until the next. */
+    private Row row;
+
+    private long highestGeneration;
+    private boolean hasMoved;
     private long faultMs;
     private boolean isHealed;
     private boolean hasLostRecord;
@@ -48,15 +68,20 @@ final class SimulatedArbiter {
     }
 
     Arbitration.Settings settingsFor(final Program program) {
+        final Server own = formerServers.getOrDefault(program.host, server);
         final Arbiter client = new Arbiter() {
             @Override
             public CompletableFuture<byte[]> read() {
-                return send(program, () -> readAndLand(program.host));
+                return send(program, () -> readAndLand(program.host, own));
             }
 
             @Override
             public CompletableFuture<byte[]> compareAndSet(final byte[] expected, final byte[] next) {
-                final Supplier<byte[]> request = () -> Arrays.equals(expected, value) ? set(program.host, next) : value;
+                if (world.nowMs() - program.host.diskDiedMs > DEAD_MS && !program.isEnded()) {
+                    world.fail(program.host + " writes the record, although its disk is dead");
+                }
+                final Supplier<byte[]> request =
+                        () -> Arrays.equals(expected, own.value) ? set(program.host, own, next) : own.value;
                 if (!isHealed && !program.mount.isKilled() && changesSet(next) && world.chance(2 * faultPercent)) {
                     held.put(program.host, request);
                     if (world.chance(50)) {
@@ -76,8 +101,8 @@ final class SimulatedArbiter {
     }
 
     /** The worst time for a late request is just after a read that shows no trace of it. */
-    private byte[] readAndLand(final Host host) {
-        final byte[] before = value;
+    private byte[] readAndLand(final Host host, final Server own) {
+        final byte[] before = own.value;
         final Supplier<byte[]> late = held.remove(host);
         if (late != null) {
             world.trace("a late request of " + host + " arrives");
@@ -102,15 +127,19 @@ final class SimulatedArbiter {
         final long cutMs = cutUntilMs.getOrDefault(host, 0L) - world.nowMs();
         final boolean isFaulty = cutMs > 0 || (!isHealed && world.chance(faultPercent));
         if (!isFaulty || world.chance(60)) {
-            agenda.computeIfAbsent(world.soon(isFaulty ? LATE_MS : 10) + Math.max(0, cutMs), _ -> new ArrayList<>())
-                    .add(arrival);
+            at(world.soon(isFaulty ? LATE_MS : 10) + Math.max(0, cutMs), arrival);
         }
     }
 
-    private byte[] set(final Host host, final byte[] next) {
-        final Row before = row();
-        value = next;
-        final Row row = row();
+    private byte[] set(final Host host, final Server own, final byte[] next) {
+        final Row before = row;
+        final Row former = rowOf(own.value);
+        final Row written = rowOf(next);
+        own.value = next;
+        if (written == null ? Objects.equals(former, row) : written.generation() >= highestGeneration) {
+            row = written;
+            highestGeneration = written == null ? highestGeneration : written.generation();
+        }
         if (row != null && (before == null || before.generation() != row.generation())) {
             world.trace(host + " records "
                     + row.members().stream().map(world.setAudit::describe).toList() + " at frame " + row.position());
@@ -121,7 +150,7 @@ final class SimulatedArbiter {
 
     /** Returns the true row of the stream, or null. */
     Row row() {
-        return rowOf(value);
+        return row;
     }
 
     private static Row rowOf(final byte[] bytes) {
@@ -141,9 +170,78 @@ final class SimulatedArbiter {
             causeFault(world.any(world.hosts), world.soon(4_000));
             if (world.has(LinkFault.LOST_RECORD) && world.chance(25)) {
                 world.trace("the arbiter loses its record");
-                value = new byte[0];
+                server.value = new byte[0];
+                row = null;
+                highestGeneration = 0;
                 hasLostRecord = true;
             }
+            if (world.has(LinkFault.DEAD_DISK) && world.chance(40)) {
+                killDisk(world.any(world.hosts));
+            }
+            if (world.has(LinkFault.OLD_RECORD)) {
+                backUpOrRestore();
+            }
+            if (world.has(LinkFault.SECOND_ARBITER) && !hasMoved && row != null && world.chance(50)) {
+                move();
+            }
+        }
+    }
+
+    private void at(final long timeMs, final Runnable action) {
+        agenda.computeIfAbsent(timeMs, _ -> new ArrayList<>()).add(action);
+    }
+
+    private void killDisk(final Host host) {
+        if (host.diskDiedMs == Long.MAX_VALUE) {
+            world.trace(host + " has a dead file system");
+            host.diskDiedMs = world.nowMs();
+            host.disk.die();
+            at(world.soon(6_000), () -> revive(host));
+        }
+    }
+
+    private void revive(final Host host) {
+        if (host.diskDiedMs != Long.MAX_VALUE) {
+            world.trace(host + " restarts with a working file system");
+            host.losePower();
+        }
+    }
+
+    private void backUpOrRestore() {
+        final Row older = rowOf(backup);
+        if (older == null) {
+            backup = server.value;
+        } else if (row != null
+                && older.generation() < row.generation()
+                && world.hosts.stream().allMatch(this::hasSeenRow)) {
+            world.trace("the arbiter returns to generation " + older.generation());
+            server.value = backup;
+            backup = new byte[0];
+            row = null;
+            hasLostRecord = true;
+        }
+    }
+
+    private boolean hasSeenRow(final Host host) {
+        final SiteState state = host.holdings.state;
+        return state != null && state.members != null && state.members.generation() >= row.generation();
+    }
+
+    private void move() {
+        world.trace("a second arbiter starts");
+        for (final Host host : world.hosts) {
+            formerServers.put(host, server);
+            at(world.soon(host.holdings.isOriginal() ? 500 : 12_000), () -> redirect(host));
+        }
+        server = new Server();
+        hasMoved = true;
+        hasLostRecord = true;
+    }
+
+    private void redirect(final Host host) {
+        if (formerServers.remove(host) != null) {
+            world.trace(host + " gets the address of the second arbiter");
+            host.stop(ServiceProgram.class);
         }
     }
 
@@ -175,5 +273,7 @@ final class SimulatedArbiter {
     void heal() {
         isHealed = true;
         cutUntilMs.clear();
+        world.hosts.forEach(this::revive);
+        world.hosts.forEach(this::redirect);
     }
 }

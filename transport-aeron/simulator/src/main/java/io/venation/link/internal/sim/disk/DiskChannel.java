@@ -88,7 +88,7 @@ final class DiskChannel extends FileChannel {
     public int write(final ByteBuffer source, final long offset) throws IOException {
         final RegularFile file = file(false, true, offset);
         final int wanted = source.remaining();
-        final int possible = disk.isFull ? (int) file.allocated(offset, wanted) : wanted;
+        final int possible = disk.isDead ? 0 : disk.isFull ? (int) file.allocated(offset, wanted) : wanted;
         final int count = mount.isKillNext() ? disk.random.nextInt(possible + 1) : possible;
         file.write(offset, MemorySegment.ofBuffer(source).asSlice(0, count));
         file.modifiedMs = count > 0 ? disk.clock.time() : file.modifiedMs;

@@ -63,6 +63,9 @@ public final class Mount {
             kill();
         }
         requireAlive();
+        if (disk.isDead) {
+            throw new IOException("Read-only file system");
+        }
     }
 
     void requireAlive() throws IOException {

@@ -30,6 +30,7 @@ public final class SimulatedDisk implements AutoCloseable {
     final EpochClock clock;
     final Directory root = new Directory(0);
     boolean isFull;
+    boolean isDead;
     int failingForces;
 
     /** All nodes in the order of their creation. A loss of power can bring a deleted one back. */
@@ -72,6 +73,7 @@ public final class SimulatedDisk implements AutoCloseable {
     public void losePower() {
         mounts.forEach(Mount::kill);
         mounts.clear();
+        isDead = false;
         nodes.forEach(node -> node.forcePart(random));
         nodes.forEach(Node::revert);
     }
@@ -79,6 +81,11 @@ public final class SimulatedDisk implements AutoCloseable {
     /** Makes all changes durable, except the pages that a failed force has dropped. */
     public void writeBack() {
         nodes.forEach(Node::force);
+    }
+
+    /** Lets each change of a file or a directory fail until the next loss of power, as after an error of a file system. Mappings still work. */
+    public void die() {
+        isDead = true;
     }
 
     /** Sets whether new pages of 4 KiB and new directories fail for lack of space. */
