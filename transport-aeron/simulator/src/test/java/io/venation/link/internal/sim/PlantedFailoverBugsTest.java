@@ -25,6 +25,24 @@ final class PlantedFailoverBugsTest {
     }
 
     @Test
+    void shouldFindSiteThatIgnoresItsDeadDisk() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.link.internal.site.DiskProbe",
+                        "isFailing(",
+                        code -> code.iconst_0().ireturn())
+                .assertFound(0, "its disk is dead", LinkFault.DEAD_DISK);
+    }
+
+    @Test
+    void shouldFindRecordThatIsWrittenAgainInItsOldSeries() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.link.internal.arbiter.Generations",
+                        "isOfRow(",
+                        code -> code.iconst_0().ireturn())
+                .assertFound(0, BROKEN, LinkFault.SECOND_ARBITER);
+    }
+
+    @Test
     void shouldFindWriterThatIgnoresTheSet() throws ReflectiveOperationException {
         new PlantedBug(
                         "io.venation.journal.PeerTable",

@@ -1,5 +1,8 @@
 package io.venation.cli.internal.command.link;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.util.concurrent.CompletableFuture;
+import java.nio.file.DirectoryStream;
 import static io.venation.cli.internal.command.link.JournalCommands.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -214,6 +217,98 @@ final class AutomaticFailoverTest {
                 b.waitFor(() -> leads("a", 2) && isMember("b"));
                 assertContains("this site is a copy", at("b/stocks").error("create"));
                 assertEquals("one\ntwo\n", at("b/orders").out("read"));
+            }
+        }
+    }
+
+    /** The silence outlasts the test, so no timer causes a step. */
+    @Test
+    void shouldFormANewSetHandOverAndAwaitAConfirmation() throws Exception {
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false)) {
+            final String options = " --min-in-sync 1 --failover-after 1h --arbiter " + etcd.url();
+            try (Forked a = start("a", options);
+                    Forked b = start("b", options)) {
+                createStreams(a, b);
+                b.signal("STOP");
+                final CompletableFuture<String> creation =
+                        CompletableFuture.supplyAsync(() -> at("a/stocks").out("create"));
+                a.waitFor(() -> arbiter(etcd.url()).out().contains("stocks"));
+                b.signal("CONT");
+                creation.get();
+                assertContains("stocks: 2 sites", arbiter(etcd.url()).out());
+
+                b.signal("STOP");
+                at("a/orders").write("write --lines --acknowledge durable", "one");
+                a.process().destroy();
+                b.signal("CONT");
+                b.waitFor(() -> leads("b", 1));
+                assertEquals("one\n", at("b/orders").out("read --unacknowledged"));
+                a.process().waitFor();
+            }
+            etcd.stop();
+            try (Forked a = start("a", options)) {
+                a.waitFor(() -> a.err().contains("until interrupted"));
+                assertTrue(allStreams("a", state -> state.isWritable() && !state.invitesWriters()));
+            }
+        }
+    }
+
+    @Test
+    @Tag("nightly")
+    void shouldNotTakeOverByTheRecordOfAFormerArbiter() throws Exception {
+        try (Etcd former = new Etcd(folder.resolve("former"), false);
+                Etcd next = new Etcd(folder.resolve("next"), false)) {
+            try (Forked b = start("b", former)) {
+                try (Forked a = start("a", former)) {
+                    createStreams(a, b);
+                    assertContains("is paused", arbiter(former.url() + " --pause").out());
+                }
+                try (Forked a = start("a", next)) {
+                    a.waitFor(() -> arbiter(next.url()).out().contains("orders: 2 sites"));
+                    assertContains("is on", arbiter(former.url() + " --resume").out());
+                    b.waitFor(() -> at("b/orders").out("status").contains("Give all sites the same --arbiter"));
+                    b.process().destroyForcibly().waitFor();
+                    write("a", "one");
+                }
+            }
+            try (Forked b = start("b", former)) {
+                b.waitFor(() -> b.err().contains("does not take over") || leads("b", 1));
+                assertTrue(allStreams("b", state -> state.role().isCopy()));
+            }
+            Files.move(folder.resolve("a"), folder.resolve("old-a"));
+            Files.move(folder.resolve("b"), folder.resolve("old-b"));
+            try (Forked a = start("a", next);
+                    Forked _ = start("b", next)) {
+                a.waitFor(() -> a.err().contains("belongs to another link"));
+            }
+        }
+    }
+
+    @Test
+    @Tag("nightly")
+    void shouldKeepTheBackupOfADeletedStreamAndForgetALostOne() throws Exception {
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false)) {
+            try (Forked a = start("a", etcd)) {
+                try (Forked b = start("b", etcd)) {
+                    createStreams(a, b);
+                    write("a", "one");
+                }
+                etcd.run("cp -a " + folder.resolve("b/prices") + " " + folder.resolve("backup"));
+                at("a/prices").out("delete --yes");
+                Files.move(folder.resolve("backup"), folder.resolve("a/prices"));
+                a.waitFor(() -> a.err().contains("is a copy or a backup"));
+                try (DirectoryStream<Path> kept = Files.newDirectoryStream(folder.resolve("a"), ".restored-*")) {
+                    assertEquals("one\n", new JournalCommands(kept.iterator().next()).out("read --unacknowledged"));
+                }
+                at("a/stocks").out("create");
+            }
+            try (Forked b = start("b", etcd)) {
+                b.waitFor(() -> Files.exists(folder.resolve("b/stocks")) && b.err().contains("deleted the stream"));
+                at("b/orders").out("promote --force");
+                at("b/orders").write(SAFE, "two");
+                assertEquals(
+                        "orders: only the original is in sync\nautomatic failover is on\n",
+                        arbiter(etcd.url()).out());
             }
         }
     }
