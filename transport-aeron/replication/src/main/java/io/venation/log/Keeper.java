@@ -215,7 +215,8 @@ final class Keeper implements AutoCloseable {
         if (!state.isWritable()) {
             enter(NOT_ORIGINAL);
         } else if (!state.invitesWriters()
-                && (state.members.size() == 0 || state.members.health().problem().isEmpty())) {
+                && (state.members.size() == 0
+                        || state.members.health().problem().isEmpty())) {
             enter(UNRECORDED);
             closeAppender(); // a forced promotion needs the journal
         } else if (appender == null && !openAppender()) {

@@ -1,9 +1,5 @@
 package io.venation.link.internal.site;
 
-import org.agrona.CloseHelper;
-import java.util.stream.Collectors;
-import java.util.HashSet;
-import java.util.Set;
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.Members;
 import io.venation.link.internal.arbiter.Arbiter;
@@ -14,12 +10,16 @@ import io.venation.link.internal.wire.Report;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.agrona.CloseHelper;
 
 /**
  * Decides what a site asks of its arbiter. One site, the <i>owner</i>, renews the record, changes the in-sync sets, and moves all streams
@@ -205,7 +205,9 @@ public final class Arbitration implements Ownership {
         final String next = isDown ? failure : check.problem();
         if (!next.equals(problem)) {
             problem = next;
-            site.options.log().accept(next.isEmpty() ? "the arbiter works again" : "the arbiter cannot be used: " + next);
+            site.options
+                    .log()
+                    .accept(next.isEmpty() ? "the arbiter works again" : "the arbiter cannot be used: " + next);
         }
     }
 
@@ -243,7 +245,8 @@ public final class Arbitration implements Ownership {
     }
 
     private void request(final ArbiterRecord record, final long nowNs) {
-        final ArbiterRecord next = record == null || !client.isFresh() || !probe.isWorking() ? null : propose(record, nowNs);
+        final ArbiterRecord next =
+                record == null || !client.isFresh() || !probe.isWorking() ? null : propose(record, nowNs);
         if (next != null) {
             client.write(next);
         } else if (client.idleNs()

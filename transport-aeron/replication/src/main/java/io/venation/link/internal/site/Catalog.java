@@ -1,19 +1,19 @@
 package io.venation.link.internal.site;
 
-import io.venation.link.internal.wire.SiteFacts;
-import java.util.Objects;
-import java.util.HexFormat;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import io.venation.frame.internal.PrintableText;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.Worker;
+import io.venation.link.internal.wire.SiteFacts;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -65,7 +65,8 @@ final class DiskProbe implements AutoCloseable {
                     write(directory.resolve("probe"));
                 }
             } catch (final IOException e) {
-                // A stream can just have been deleted. A failover does not help a full disk, because the copy has the same data.
+                // A stream can just have been deleted. A failover does not help a full disk, because the copy has the
+                // same data.
                 if (!(e instanceof NoSuchFileException) && !SystemError.isDiskFull(e)) {
                     return;
                 }

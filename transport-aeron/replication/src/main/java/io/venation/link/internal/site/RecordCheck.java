@@ -1,9 +1,9 @@
 package io.venation.link.internal.site;
 
+import io.venation.frame.internal.PrintableText;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.wire.Report;
-import io.venation.frame.internal.PrintableText;
 
 /** Compares the record of the arbiter with the reports of the sites, to find a wrong URL or the record of another link. One thread. */
 final class RecordCheck {

@@ -1,8 +1,5 @@
 package io.venation.link.internal.site;
 
-import java.util.stream.Collectors;
-import io.venation.link.internal.arbiter.RecordClient;
-import io.venation.link.internal.arbiter.Generations;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
@@ -12,6 +9,8 @@ import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
+import io.venation.link.internal.arbiter.Generations;
+import io.venation.link.internal.arbiter.RecordClient;
 import io.venation.link.internal.wire.PositionChecks;
 import io.venation.link.internal.wire.Report;
 import java.io.IOException;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Applies the rules of automatic failover to one open journal. They keep this invariant: each member of the recorded set has each message
@@ -217,7 +217,8 @@ final class Seat {
         heardGeneration = 0;
         for (final Heard each : heard) {
             if (each.peer().mayPromote()) {
-                heardGeneration = Math.max(heardGeneration, each.report().inquiry().generation());
+                heardGeneration =
+                        Math.max(heardGeneration, each.report().inquiry().generation());
             }
         }
     }

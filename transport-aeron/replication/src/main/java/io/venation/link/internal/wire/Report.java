@@ -80,7 +80,8 @@ public record Report(
             for (int count = in.readUnsignedByte(); count > 0; count--) {
                 answered.add(in.readLong());
             }
-            return new Inquiry(question, answered, in.readUTF(), in.readInt(), Fields.readCount(in, Long.MAX_VALUE / 2));
+            return new Inquiry(
+                    question, answered, in.readUTF(), in.readInt(), Fields.readCount(in, Long.MAX_VALUE / 2));
         }
     }
 

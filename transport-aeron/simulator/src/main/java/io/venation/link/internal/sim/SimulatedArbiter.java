@@ -1,7 +1,6 @@
 package io.venation.link.internal.sim;
 
 import io.venation.journal.internal.SiteState;
-import java.util.Objects;
 import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
@@ -14,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,13 +1,11 @@
 package io.venation.cli.internal.command.link;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.concurrent.CompletableFuture;
-import java.nio.file.DirectoryStream;
 import static io.venation.cli.internal.command.link.JournalCommands.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.aeron.FreePort;
@@ -29,11 +27,13 @@ import io.venation.log.Site;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
@@ -261,7 +261,8 @@ final class AutomaticFailoverTest {
             try (Forked b = start("b", former)) {
                 try (Forked a = start("a", former)) {
                     createStreams(a, b);
-                    assertContains("is paused", arbiter(former.url() + " --pause").out());
+                    assertContains(
+                            "is paused", arbiter(former.url() + " --pause").out());
                 }
                 try (Forked a = start("a", next)) {
                     a.waitFor(() -> arbiter(next.url()).out().contains("orders: 2 sites"));
@@ -303,7 +304,8 @@ final class AutomaticFailoverTest {
                 at("a/stocks").out("create");
             }
             try (Forked b = start("b", etcd)) {
-                b.waitFor(() -> Files.exists(folder.resolve("b/stocks")) && b.err().contains("deleted the stream"));
+                b.waitFor(() ->
+                        Files.exists(folder.resolve("b/stocks")) && b.err().contains("deleted the stream"));
                 at("b/orders").out("promote --force");
                 at("b/orders").write(SAFE, "two");
                 assertEquals(
