@@ -116,11 +116,11 @@
         <artifactId>progressbar</artifactId>
         <version>0.10.2</version>
       </dependency>
-      <!-- compressed messages of links -->
+      <!-- Compressed messages of links. Later versions allocate about 350 bytes for each block, and a writer must allocate nothing. -->
       <dependency>
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
-        <version>1.6.0-3</version>
+        <version>1.5.7-19</version>
       </dependency>
       <!-- The codec and the decompressors of Kafka's protocol. They are not its public API, so check each new version. -->
       <dependency>
