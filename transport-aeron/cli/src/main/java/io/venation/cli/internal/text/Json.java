@@ -99,8 +99,8 @@ public final class Json {
     private static <T> T read(final Supplier<T> parser) throws IOException {
         try {
             return parser.get();
-        } catch (final JacksonException e) {
-            throw new IOException(e.getOriginalMessage(), e);
+        } catch (final JacksonException | IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 }
