@@ -56,12 +56,6 @@ public final class Arbitration implements Ownership {
     private final Catalog catalog;
     private final Gathering gathering = new Gathering();
 
-    /** By stream: the tag with which this site leaves the set. */
-    private final Map<String, Long> leaving = new HashMap<>();
-
-    /** The tag with which this site gives up the ownership, or {@link ArbiterRecord#NO_OWNER}. */
-    private long releasing;
-
     private long turnNs;
 
     /** The number of rows that are forming, and when it has last changed. */
@@ -173,7 +167,7 @@ public final class Arbitration implements Ownership {
         final Map<String, Row> rows = record == null ? Map.of() : record.rows();
         forEachSeat((stream, seat) ->
                 seat.observe(isForeign(stream.name, seat.streamId()) ? null : rows.get(stream.name), nowNs));
-        isOwner = record != null && (rows.isEmpty() || seats().stream().anyMatch(seat -> seat.tag() == record.owner()));
+        isOwner = record != null && (rows.isEmpty() || (!record.isReleased() && seats().stream().anyMatch(seat -> seat.tag() == record.owner())));
         if (answer.hasRecord()) {
             final long count = rows.values().stream().filter(Row::isForming).count();
             formingNs = count == formingCount && count > 0 ? formingNs : nowNs;
@@ -386,34 +380,17 @@ public final class Arbitration implements Ownership {
         return mayRelease() && seats().stream().anyMatch(Seat::hasLaggingMember);
     }
 
-    /** Notes the sets that this site may leave, and whether a member can replace it without a loss. */
-    void prepareDeparture() {
+    /** Returns the sets that this site may leave, and its ownership if a member can replace it without a loss. */
+    Departure departure() {
         final long nowNs = site.env.clock().nanoTime();
-        releasing = mayRelease() && !awaitsMembers() ? client.record().owner() : ArbiterRecord.NO_OWNER;
+        final Map<String, Long> leaving = new HashMap<>();
         forEachSeat((stream, seat) -> {
             if (seat.mayLeave(nowNs)) {
                 leaving.put(stream.name, seat.tag());
             }
         });
-    }
-
-    /** Takes this site out of those sets, and gives up its ownership. Its connections must have ended, because the original would admit it again. */
-    CompletableFuture<?> depart() {
-        return leaving.isEmpty() && releasing == ArbiterRecord.NO_OWNER
-                ? CompletableFuture.completedFuture(null)
-                : RecordClient.change(settings.arbiter(), this::withoutThisSite);
-    }
-
-    private ArbiterRecord withoutThisSite(final ArbiterRecord record) {
-        final Map<String, Row> rows = new HashMap<>(record.rows());
-        leaving.forEach((name, tag) -> rows.computeIfPresent(
-                name,
-                (_, row) -> row.original() == tag || !row.members().contains(tag)
-                        ? row
-                        : new Row(
-                                row.stream(), row.generation() + 1, row.epochId(), row.position(), row.without(tag))));
-        final long owner = record.owner() == releasing ? ArbiterRecord.NO_OWNER : record.owner();
-        return new ArbiterRecord(owner, record.isPaused(), rows, record.deleted());
+        return new Departure(
+                mayRelease() && !awaitsMembers() ? client.record().owner() : ArbiterRecord.NO_OWNER, leaving);
     }
 
     @Override

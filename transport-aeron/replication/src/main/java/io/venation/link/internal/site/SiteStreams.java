@@ -109,6 +109,7 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
     private volatile List<String> names = List.of();
     private volatile boolean mayCreateFirstStream;
     private volatile Map<String, String> unconnectedPeers = Map.of();
+    private Departure departure = Departure.NONE;
     private long version;
     private long decidedNs;
 
@@ -291,13 +292,13 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
     /** Decides what {@link #depart} does. Call it while the peers are still connected. */
     public void prepareDeparture() {
         if (arbitration != null) {
-            arbitration.prepareDeparture();
+            departure = arbitration.departure();
         }
     }
 
     /** Tells the arbiter that this site has stopped, so that no other site waits for its silence. Call it after the close. */
     public CompletableFuture<?> depart() {
-        return arbitration == null ? CompletableFuture.completedFuture(null) : arbitration.depart();
+        return arbitration == null ? CompletableFuture.completedFuture(null) : departure.announce(arbitration.settings.arbiter());
     }
 
     /** Returns the event for a peer that is this site. All sites can then have the same list of peers. */
