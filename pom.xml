@@ -239,17 +239,6 @@
         <artifactId>lmdbjava</artifactId>
         <version>0.10.0</version>
       </dependency>
-      <!-- LMDB's binding and Chronicle's call C by these, and each asks for other versions -->
-      <dependency>
-        <groupId>com.github.jnr</groupId>
-        <artifactId>jnr-ffi</artifactId>
-        <version>2.3.7</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.jnr</groupId>
-        <artifactId>jnr-constants</artifactId>
-        <version>0.11.4</version>
-      </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>
         <artifactId>jmh-core</artifactId>

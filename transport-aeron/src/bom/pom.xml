@@ -174,6 +174,17 @@
           </exclusion>
         </exclusions>
       </dependency>
+      <!-- Chronicle calls C by these. The name of their native module depends on the version. -->
+      <dependency>
+        <groupId>com.github.jnr</groupId>
+        <artifactId>jnr-ffi</artifactId>
+        <version>2.3.7</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.jnr</groupId>
+        <artifactId>jnr-constants</artifactId>
+        <version>0.11.4</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

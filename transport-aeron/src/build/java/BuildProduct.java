@@ -32,8 +32,15 @@ import java.util.zip.ZipOutputStream;
 final class BuildProduct {
     private static final String INCUBATOR = "--add-modules=jdk.incubator.vector";
 
+    /**
+     * The classes that Ed25519 signatures, certificates and PEM need. With the whole jar, the first signature takes
+     * 0.6 s, because the JVM checks the signature of the jar, and its cache takes no classes from signed jars.
+     */
     private static final Pattern SIGNATURE_CLASSES =
             Pattern.compile("org/bouncycastle/(math|crypto|util|asn1|internal)/.*\\.class");
+
+    /** The entries of zstd-jni, without the native libraries for systems on which the launcher does not run. */
+    private static final Pattern USED_ZSTD = Pattern.compile("(?!(aix|freebsd|win)/).*");
 
     /** The launcher gives these jars only to {@code link run}. */
     private static final Pattern KAFKA_JAR = Pattern.compile("kafka-clients-|lz4-java-|snappy-java-");
@@ -56,9 +63,12 @@ final class BuildProduct {
             final String name = isOwn ? "venation.jar" : jar.getFileName().toString();
             product.write(
                     KAFKA_JAR.matcher(name).lookingAt() ? "kafka/" + name : name,
-                    name.startsWith("picocli-")
-                            ? modernize(jar)
-                            : name.startsWith("bcprov-") ? reduce(jar) : Files.readAllBytes(jar));
+                    switch (name.replaceFirst("-[0-9].*", "")) {
+                        case "picocli" -> modernize(jar);
+                        case "bcprov-jdk18on" -> reduce(jar, SIGNATURE_CLASSES);
+                        case "zstd-jni" -> reduce(jar, USED_ZSTD);
+                        default -> Files.readAllBytes(jar);
+                    });
             if (name.startsWith("native-")) {
                 product.writeNativeLibraries(jar);
             }
@@ -106,16 +116,12 @@ final class BuildProduct {
         }
     }
 
-    /**
-     * Keeps only the classes that Ed25519 signatures, certificates and PEM need. Without this, the first signature takes
-     * 0.6 s, because the JVM checks the signature of the whole jar, and its cache takes no classes from signed jars.
-     */
-    private static byte[] reduce(final Path jar) throws IOException {
+    private static byte[] reduce(final Path jar, final Pattern kept) throws IOException {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ZipInputStream in = new ZipInputStream(Files.newInputStream(jar));
                 ZipOutputStream out = new ZipOutputStream(bytes)) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
-                if (SIGNATURE_CLASSES.matcher(entry.getName()).matches()) {
+                if (kept.matcher(entry.getName()).matches()) {
                     final ZipEntry copy = new ZipEntry(entry.getName());
                     copy.setTimeLocal(entry.getTimeLocal());
                     out.putNextEntry(copy);

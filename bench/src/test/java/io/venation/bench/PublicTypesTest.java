@@ -166,6 +166,6 @@ final class PublicTypesTest {
                 }
             }
         }
-        return files;
+        return List.copyOf(files);
     }
 }

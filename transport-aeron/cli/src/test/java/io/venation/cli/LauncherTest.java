@@ -243,7 +243,7 @@ class LauncherTest {
         final Path jdk = makeJdk(temporary.resolve("jdk"), "25.0.1");
         final Outcome without = run(jdk, root.resolve("venation").toString());
         assertEquals(1, without.exitCode());
-        assertTrue(without.err().startsWith("venation: Maven is needed to build: install it"), without.err());
+        assertTrue(without.err().startsWith("venation: Maven is needed to build: install version"), without.err());
         makeMaven("exit 1\n");
         final Outcome failed = run(jdk, root.resolve("venation").toString());
         assertEquals(1, failed.exitCode());

@@ -51,7 +51,8 @@ final class Keeper implements AutoCloseable {
     private static final Phase NO_WRITER = new Starting("its writer has not started");
     private static final Phase UNCONFIRMED = new Starting(
             "this original has earlier messages that no other site has confirmed. Connect one, or call continueAlone() if it is lost");
-    private static final Phase UNRECORDED = new Starting("the arbiter does not name this site as the original, or has not answered yet");
+    private static final Phase UNRECORDED =
+            new Starting("the arbiter does not name this site as the original, or has not answered yet");
     private static final Phase ISOLATED =
             new Refusing("this original reaches neither its arbiter nor another site. Append at the other site", null);
     private static final Phase NOT_ORIGINAL =

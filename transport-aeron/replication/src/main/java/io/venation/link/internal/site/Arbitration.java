@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
@@ -167,7 +166,9 @@ public final class Arbitration implements Ownership {
         final Map<String, Row> rows = record == null ? Map.of() : record.rows();
         forEachSeat((stream, seat) ->
                 seat.observe(isForeign(stream.name, seat.streamId()) ? null : rows.get(stream.name), nowNs));
-        isOwner = record != null && (rows.isEmpty() || (!record.isReleased() && seats().stream().anyMatch(seat -> seat.tag() == record.owner())));
+        isOwner = record != null
+                && (rows.isEmpty()
+                        || (!record.isReleased() && seats().stream().anyMatch(seat -> seat.tag() == record.owner())));
         if (answer.hasRecord()) {
             final long count = rows.values().stream().filter(Row::isForming).count();
             formingNs = count == formingCount && count > 0 ? formingNs : nowNs;

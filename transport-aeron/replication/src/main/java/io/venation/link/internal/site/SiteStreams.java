@@ -298,7 +298,9 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
 
     /** Tells the arbiter that this site has stopped, so that no other site waits for its silence. Call it after the close. */
     public CompletableFuture<?> depart() {
-        return arbitration == null ? CompletableFuture.completedFuture(null) : departure.announce(arbitration.settings.arbiter());
+        return arbitration == null
+                ? CompletableFuture.completedFuture(null)
+                : departure.announce(arbitration.settings.arbiter());
     }
 
     /** Returns the event for a peer that is this site. All sites can then have the same list of peers. */
