@@ -160,7 +160,7 @@ final class Audit {
             world.messages.find(Arrays.copyOfRange(bytes, start, bytes.length), ids);
         }
         ids.stream().mapToObj(world.messages::get).forEach(message -> {
-            if (!site.consumer.received.get(message.id) && !site.isDamaged) {
+            if (!site.consumer.received.get(message.id) && message.number >= site.heldNumber && !site.isDamaged) {
                 world.fail(host + " deletes " + message + " before its consumer has it");
             } else if (site.isOriginal()
                     && !world.has(LinkFault.FAILOVER)

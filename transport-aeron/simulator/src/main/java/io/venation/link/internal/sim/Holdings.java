@@ -51,6 +51,9 @@ final class Holdings {
     /** The first kept frame when the retention began to wait. */
     long heldFrom;
 
+    /** The number of the first message that had not expired then. */
+    long heldNumber;
+
     /** Until this time, a running writer may not have repaired the control file. */
     long hiddenUntilMs;
 

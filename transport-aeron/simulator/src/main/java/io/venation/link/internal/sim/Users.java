@@ -1,7 +1,10 @@
 package io.venation.link.internal.sim;
 
+import io.venation.journal.JournalControl;
 import io.venation.journal.RetentionHold;
+import io.venation.journal.internal.Expiry;
 import io.venation.link.internal.sim.Messages.Message;
+import java.io.IOException;
 import java.util.List;
 
 /** Starts and stops the applications. After the faults, it writes a last message and compares the streams of all sites. */
@@ -73,12 +76,16 @@ final class Users {
     private void hold(final Host host) {
         final List<String> sites =
                 world.peers(host).stream().map(peer -> peer.name).toList();
-        Command.run(
-                world,
-                host,
-                "retain",
-                process -> new RetentionHold(sites, List.of(ReaderProgram.CONSUMER), Long.MAX_VALUE)
-                        .store(process.directory));
+        Command.run(world, host, "retain", process -> {
+            try (JournalControl control = JournalControl.openAsItIs(process.directory)) {
+                if (control.state().hold.isEmpty()) {
+                    host.holdings.heldNumber = Expiry.end(control);
+                }
+            } catch (final IOException _) {
+                // the command reports the damage, or repairs it
+            }
+            new RetentionHold(sites, List.of(ReaderProgram.CONSUMER), Long.MAX_VALUE).store(process.directory);
+        });
     }
 
     private void read(final Host host) {

@@ -71,6 +71,12 @@ final class LinkSimulationTest {
         assertNull(run(950_105_000_003_081L).failure());
     }
 
+    /** Four messages have expired before the retention begins to wait for a consumer. */
+    @Test
+    void shouldNotHoldMessagesThatHadExpired() {
+        assertNull(run(970_108_000_002_767L).failure());
+    }
+
     @Test
     void shouldFinishTheFirstCommitOfAGroupAfterAKill() {
         assertNull(run(18_637).failure());
