@@ -414,7 +414,9 @@ final class Seat {
                 // after the write, because a writer reads in the opposite order
                 joining.put(
                         site,
-                        new Debt(control.durable(), PositionChecks.of(control).ask()));
+                        new Debt(
+                                Math.max(control.durable(), control.expectedEnd()),
+                                PositionChecks.of(control).ask()));
             }
         }
     }

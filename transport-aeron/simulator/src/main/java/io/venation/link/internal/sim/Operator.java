@@ -167,7 +167,6 @@ final class Operator {
                 .toList();
         remedyCount++;
         world.hosts.forEach(this::omitAwaitedPeer);
-        world.secondStream.remedy(original);
         if (isChainBlocked()) {
             connectAllSites();
         } else if (!original.holdings.isOriginal()
@@ -181,7 +180,9 @@ final class Operator {
                     latest.stop(WriterProgram.class);
                 }
                 promote(latest, true);
-                if (world.arbiter != null && world.arbiter.hasLostRecord() && latest.equals(original)) {
+                if (world.arbiter != null
+                        && (world.arbiter.hasLostRecord() || world.arbiter.row() == null)
+                        && latest.equals(original)) {
                     remedyCopies(); // a new record needs their consent
                 }
             } else if (world.roles.isRolledBack()
@@ -214,6 +215,7 @@ final class Operator {
         } else {
             remedyCopies();
         }
+        world.secondStream.remedy(original); // last, because a new directory ends the commands of its site
     }
 
     /** Follows the advice of a site that waits before a gap, for a peer that cannot serve it. The next remedy lists that peer again. */

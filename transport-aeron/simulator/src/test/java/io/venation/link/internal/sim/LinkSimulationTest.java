@@ -71,6 +71,12 @@ final class LinkSimulationTest {
         assertNull(run(950_105_000_003_081L).failure());
     }
 
+    /** The original has lost its last frame, and writes its record again. A site without that frame must not join the set. */
+    @Test
+    void shouldNotAdmitASiteThatLacksALostEnd() {
+        assertNull(run(970_108_000_006_800L).failure());
+    }
+
     /** Four messages have expired before the retention begins to wait for a consumer. */
     @Test
     void shouldNotHoldMessagesThatHadExpired() {
