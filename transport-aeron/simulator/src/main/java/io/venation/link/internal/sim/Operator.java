@@ -7,6 +7,7 @@ import io.venation.link.internal.write.Originals;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Moves the original while faults happen. Afterwards it chooses one original, and follows the advice of the link. */
 final class Operator {
@@ -167,6 +168,7 @@ final class Operator {
                 .toList();
         remedyCount++;
         world.hosts.forEach(this::omitAwaitedPeer);
+        final Optional<Host> keeper = world.secondStream.remedy(original);
         if (isChainBlocked()) {
             connectAllSites();
         } else if (!original.holdings.isOriginal()
@@ -215,7 +217,8 @@ final class Operator {
         } else {
             remedyCopies();
         }
-        world.secondStream.remedy(original); // last, because a new directory ends the commands of its site
+        // last, because a new directory ends the commands of its site
+        keeper.ifPresent(host -> world.secondStream.promote(host, true));
     }
 
     /** Follows the advice of a site that waits before a gap, for a peer that cannot serve it. The next remedy lists that peer again. */

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -112,10 +113,10 @@ final class SecondStream {
         }
     }
 
-    /** Follows the advice for a stream or a list that has no original, or two. */
-    void remedy(final Host original) {
+    /** Follows the advice for a stream or a list that has no original, or two. Returns the site that must then be promoted. */
+    Optional<Host> remedy(final Host original) {
         if (difference(original) == null) {
-            return;
+            return Optional.empty();
         }
         final SiteState list = StoredState.read(original.disk, LIST);
         if (list != null && !list.isWritable()) {
@@ -138,7 +139,7 @@ final class SecondStream {
                 }
             }
         }
-        promote(keeper, true);
+        return Optional.of(keeper);
     }
 
     /** Returns null if all sites have the same stream or none, and its original is that of the main stream. */
