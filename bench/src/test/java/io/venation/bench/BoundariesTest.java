@@ -41,6 +41,8 @@ import org.junit.jupiter.api.Test;
  * Imports do not.
  */
 final class BoundariesTest {
+    private static final Pattern WITHOUT_CYCLES = Pattern.compile("io/venation/link/internal/(site|replica|request)/");
+
     /** All packages in the order of the architecture. A package uses only packages before it, so there are no cycles. */
     private static final List<String> PACKAGES = List.of(
             "nativehash",
@@ -301,7 +303,7 @@ final class BoundariesTest {
     }
 
     @Test
-    void shouldKeepEachCycleOfClassesInsideOnePart() throws Exception {
+    void shouldKeepEachCycleOfClassesInsideOnePartAndOutOfTheCoreOfTheLink() throws Exception {
         final Pattern part = Pattern.compile("io/venation/(aeron|file|journal|link)/([a-z]+/)*[A-Z]\\w*");
         final Map<String, Set<String>> uses = new TreeMap<>();
         for (final Class<?> anchor : List.of(LatticeFrame.class, LatticePlane.class, Fault.class)) {
@@ -323,7 +325,8 @@ final class BoundariesTest {
                 .contains("io/venation/journal/internal/state/StateKeeper"));
         final TreeSet<String> wrong = new TreeSet<>();
         uses.forEach((user, names) -> names.stream()
-                .filter(used -> !Path.of(used).getParent().equals(Path.of(user).getParent()))
+                .filter(used -> !Path.of(used).getParent().equals(Path.of(user).getParent())
+                        || (WITHOUT_CYCLES.matcher(user).lookingAt() && !used.equals(user)))
                 .filter(used -> reaches(uses, used, user, new HashSet<>()))
                 .forEach(used -> wrong.add(user + " uses " + used)));
         assertEquals(new TreeSet<>(), wrong);

@@ -13,7 +13,9 @@ import io.venation.link.StreamStatus;
 import io.venation.link.internal.aeron.LinkThread;
 import io.venation.link.internal.read.CatchUp;
 import io.venation.link.internal.read.MessageSearch;
+import io.venation.link.internal.request.Answer;
 import io.venation.link.internal.scrub.Verification;
+import io.venation.link.internal.site.OrderWait;
 import io.venation.link.internal.site.Promotion;
 import io.venation.link.internal.site.Repairs;
 import io.venation.link.internal.write.Originals;
@@ -348,8 +350,8 @@ public final class Log {
 
     static String promote(final Path directory, final boolean isForced, final Settings settings)
             throws IOException, InterruptedException {
-        final Promotion.Result result;
-        try (Promotion promotion = new Promotion(directory, isForced, Kernels.select(), SystemEpochClock.INSTANCE)) {
+        final Answer.Promoted result;
+        try (Promotion promotion = new Promotion(directory, isForced)) {
             promotion.requireService();
             result = promotion.await(Duration.ofNanos(Math.max(PROMOTION_NS, settings.timeoutNs())));
         }
@@ -373,9 +375,7 @@ public final class Log {
                     directory + ": cannot continue alone, because the builder's acknowledgement needs another site");
         }
         requireJournal();
-        try (Promotion promotion = new Promotion(directory, false, Kernels.select(), SystemEpochClock.INSTANCE)) {
-            promotion.continueAlone();
-        }
+        OrderWait.continueAlone(directory);
         keeper.awaitTurn();
     }
 

@@ -159,7 +159,11 @@ final class FailbackTest extends LinkSites {
             assertRefused("add --restart", source, copy("", "c"));
         }
         try (JournalControl control = JournalControl.open(folder.resolve("c"))) {
-            assertTrue(Promotion.missing(folder.resolve("c"), control, kernels).contains("lacks 40 frames"));
+            try (Promotion promotion = new Promotion(folder.resolve("c"), false)) {
+                assertTrue(assertThrows(StoreException.class, promotion::poll)
+                        .getMessage()
+                        .contains("lacks 40 frames"));
+            }
             assertTrue(StreamStatus.of(folder.resolve("c"), control, 0)
                     .warnings()
                     .toString()

@@ -18,11 +18,14 @@ import io.venation.journal.Retention;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.Refusals;
 import io.venation.journal.internal.SegmentFiles;
 import io.venation.link.internal.proof.SignedHeads;
+import io.venation.link.internal.request.Request;
 import io.venation.link.internal.scrub.Verification;
+import io.venation.link.internal.site.Caller;
 import io.venation.link.internal.site.Promotion;
-import io.venation.link.internal.site.SiteLocks;
+import io.venation.link.internal.site.ServiceLock;
 import io.venation.log.Site;
 import io.venation.seal.ResultCode;
 import io.venation.security.KeyDirectory;
@@ -36,6 +39,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -119,7 +123,7 @@ final class LinkSiteTest {
 
     /** Promotes a site as the command does, and writes there. */
     private static void promote(final Path directory, final boolean isForced) throws Exception {
-        try (Promotion promotion = new Promotion(directory, isForced, Kernels.select(), SystemEpochClock.INSTANCE)) {
+        try (Promotion promotion = new Promotion(directory, isForced)) {
             promotion.await(TIMEOUT);
         }
         writeOne(directory);
@@ -197,15 +201,10 @@ final class LinkSiteTest {
                 if (isFull) {
                     SmallDisk.fillUp(disk);
                 }
-                try (Promotion promotion = new Promotion(ordersB, false, Kernels.select(), SystemEpochClock.INSTANCE);
-                        JournalControl a = JournalControl.open(ordersA);
-                        JournalControl b = JournalControl.open(ordersB)) {
-                    await(() -> promotion.poll() != null);
-                    final Promotion.Result result = promotion.poll();
-                    await(() -> promotion.pollFollower(result, 0) != null
-                            || b.peer("site-a").failure().contains("No space"));
-                    final String warnings =
-                            promotion.pollFollower(result, 60_000).warnings().toString();
+                try (Promotion promotion =
+                                new Promotion(ordersB, new Request.Promote(false, false, true), Caller.SYSTEM);
+                        JournalControl a = JournalControl.open(ordersA)) {
+                    final String warnings = promotion.await(TIMEOUT).warnings().toString();
 
                     assertTrue(warnings.matches(isFull ? ".site-a does not follow .*No space.*" : ".."), warnings);
                     assertTrue(a.peer("site-b").isSource());
@@ -219,12 +218,34 @@ final class LinkSiteTest {
     @Test
     void shouldLockAFileThatHasReplacedItsLock() throws Exception {
         runBoth(directory -> {
-            final Path lock = directory.resolve(SiteLocks.RUN).resolve(StoreLock.NAME);
+            final Path lock = directory.resolve(Refusals.SERVICE).resolve(StoreLock.NAME);
             Files.move(Files.createFile(lock.resolveSibling("new")), lock, StandardCopyOption.ATOMIC_MOVE);
             await(() -> Files.size(lock) > 0); // the holder writes its process id
             promote(ordersB, false);
             promote(ordersA, false);
             assertEquals(List.of("after -1", "after 0"), read(ordersA));
+        });
+    }
+
+    @Test
+    void shouldListenAgainAfterItsSocketWasDeleted() throws Exception {
+        runBoth(_ -> {
+            await(() -> Files.deleteIfExists(ordersB.resolve("run/socket")));
+            promote(ordersB, false);
+            assertEquals(List.of("after -1"), read(ordersB));
+        });
+    }
+
+    @Test
+    void shouldGiveTwoPromotionsAtOneSiteTheSameEpoch() throws Exception {
+        runBoth(_ -> {
+            try (Promotion first = new Promotion(ordersB, false);
+                    Promotion second = new Promotion(ordersB, false)) {
+                await(() -> Stream.of(Optional.ofNullable(first.poll()), Optional.ofNullable(second.poll()))
+                        .allMatch(Optional::isPresent));
+                assertEquals(1, first.poll().epoch().number());
+                assertEquals(first.poll().epoch(), second.poll().epoch());
+            }
         });
     }
 
@@ -457,7 +478,7 @@ final class LinkSiteTest {
     void shouldOnlyAlertForADrillAndStopWithThePermission() throws Exception {
         keysA.trust("site-b", keysB.key().id(), addressB, "read:orders");
         runBoth(_ -> {
-            await(() -> JournalDirectory.hasJournal(ordersB) && SiteLocks.isHeld(ordersB, SiteLocks.RUN));
+            await(() -> JournalDirectory.hasJournal(ordersB) && ServiceLock.isHeld(ordersB));
             final LinkMessageWriter writer = replicatedWriter(ordersA);
             assertTrue(assertThrows(StoreException.class, () -> promote(ordersB, false))
                     .getMessage()
@@ -490,7 +511,7 @@ final class LinkSiteTest {
                 final Path directory = ordersA.resolveSibling(name);
                 atA.add(directory);
                 atB.add(ordersB.resolveSibling(name));
-                await(() -> SiteLocks.isHeld(directory, SiteLocks.RUN) && JournalDirectory.hasJournal(directory));
+                await(() -> ServiceLock.isHeld(directory) && JournalDirectory.hasJournal(directory));
                 try (LinkMessageWriter writer = replicatedWriter(directory)) {
                     assertTrue(writer.awaitAcknowledged(replayInputAfter(-1, writer), TIMEOUT));
                 }

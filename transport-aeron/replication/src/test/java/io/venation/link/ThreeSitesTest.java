@@ -18,6 +18,7 @@ import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.link.internal.aeron.SitePlan;
+import io.venation.link.internal.request.Answer;
 import io.venation.link.internal.site.Promotion;
 import io.venation.session.SessionEndpoint;
 import io.venation.transfer.Turns;
@@ -150,8 +151,8 @@ final class ThreeSitesTest extends LinkSites {
         }
     }
 
-    private Promotion.Result promote(final String site, final boolean isForced) throws Exception {
-        try (Promotion promotion = new Promotion(journal(site), isForced, kernels, SystemEpochClock.INSTANCE)) {
+    private Answer.Promoted promote(final String site, final boolean isForced) throws Exception {
+        try (Promotion promotion = new Promotion(journal(site), isForced)) {
             until(() -> promotion.poll() != null);
             return promotion.poll();
         }
@@ -365,7 +366,7 @@ final class ThreeSitesTest extends LinkSites {
         stop("a");
         start("b", "a");
         start("c", "b");
-        final Promotion.Result result = promote("b", true);
+        final Answer.Promoted result = promote("b", true);
 
         assertEquals(read("a/s"), read("b/s"));
         assertEquals("", result.missing());
@@ -385,7 +386,7 @@ final class ThreeSitesTest extends LinkSites {
         if (!hasService) {
             stop("b");
         }
-        final Promotion.Result result = promote("b", true);
+        final Answer.Promoted result = promote("b", true);
 
         assertTrue(result.missing().startsWith("this site lacks 37 frames that a had"), result::toString);
         assertTrue(
@@ -428,7 +429,7 @@ final class ThreeSitesTest extends LinkSites {
         stop("a");
         start("a", "c");
         start("b", "a");
-        final Promotion.Result result = promote("b", false);
+        final Answer.Promoted result = promote("b", false);
 
         assertEquals(StreamEpoch.Cause.SWITCHOVER, result.epoch().cause());
         assertTrue(result.warnings().getFirst().startsWith("a cannot follow this site"), result::toString);

@@ -4,7 +4,6 @@ import io.venation.bench.internal.measure.Check;
 import io.venation.bench.internal.wan.EmulatedLine.Command;
 import io.venation.bench.internal.wan.EmulatedLine.Site;
 import io.venation.cli.internal.process.Interruption;
-import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.SiteState;
 import io.venation.link.internal.site.Promotion;
@@ -17,7 +16,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import org.agrona.concurrent.SystemEpochClock;
 
 /** Runs {@code link run} at both ends of a line, and moves the original from one to the other. The processes end with the line. One thread at a time. */
 final class MovingSites {
@@ -104,8 +102,7 @@ final class MovingSites {
             processes.get(other(copy)).process().destroyForcibly().waitFor();
             await(copy, SiteState::invitesWriters);
         } else {
-            try (Promotion promotion =
-                    new Promotion(journal(copy), false, Kernels.select(), SystemEpochClock.INSTANCE)) {
+            try (Promotion promotion = new Promotion(journal(copy), false)) {
                 promotion.await(TIMEOUT);
             }
         }

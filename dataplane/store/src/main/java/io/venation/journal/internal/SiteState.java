@@ -27,15 +27,6 @@ public final class SiteState {
      */
     public record Departure(long firstNumber, boolean isAbandoned) {}
 
-    /**
-     * Describes a {@code link promote} at this site.
-     *
-     * @param id       of the epoch that the original may grant. It stays until the site enters another epoch.
-     * @param isForced whether to take over if the original does not hand over.
-     * @param answer   empty until the service has finished or refused.
-     */
-    public record Request(UUID id, boolean isForced, String answer) {}
-
     /** Contains the values of a {@code RetentionHold}. */
     public record Hold(List<String> sites, List<String> consumers, long bytes) {
         public boolean isEmpty() {
@@ -56,8 +47,8 @@ public final class SiteState {
 
     public Lineage lineage;
 
-    /** Null if there was none in this epoch. */
-    public Request request;
+    /** The id of the epoch that this site has asked its original for, or null. It stays until the site enters another epoch. */
+    public UUID request;
 
     /** Sequence of the first kept frame. */
     public long first;
@@ -211,9 +202,9 @@ public final class SiteState {
             role.grant().write(out);
         }
         if (Fields.writePresence(out, request)) {
-            Fields.writeId(out, request.id());
-            out.writeBoolean(request.isForced());
-            out.writeUTF(request.answer());
+            Fields.writeId(out, request);
+            out.writeBoolean(false);
+            out.writeUTF("");
         }
         out.writeShort(departures.size());
         for (final Map.Entry<UUID, Departure> departure : departures.entrySet()) {
@@ -259,7 +250,12 @@ public final class SiteState {
                 in.readBoolean() ? StreamEpoch.read(in) : null,
                 in.readBoolean() ? in.readUTF() : null,
                 in.readBoolean() ? StreamEpoch.read(in) : null);
-        state.request = in.readBoolean() ? new Request(Fields.readId(in), in.readBoolean(), in.readUTF()) : null;
+        if (in.readBoolean()) { // earlier releases have also stored the options and the outcome of the command
+            final UUID request = Fields.readId(in);
+            in.readBoolean();
+            in.readUTF();
+            state.request = request.equals(state.epoch().id()) ? null : request;
+        }
         for (int count = in.readUnsignedShort(); count > 0; count--) {
             state.departures.put(Fields.readId(in), new Departure(in.readLong(), in.readBoolean()));
         }

@@ -2,8 +2,9 @@ package io.venation.kafka.internal;
 
 import io.venation.journal.internal.StreamSettings;
 import io.venation.link.internal.JournalSearch;
+import io.venation.link.internal.request.Order;
+import io.venation.link.internal.site.Caller;
 import io.venation.link.internal.site.Deletion;
-import io.venation.link.internal.site.Order;
 import io.venation.link.internal.site.OrderWait;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ final class StreamOrders {
         final List<OrderWait> waits = new ArrayList<>();
         try {
             for (final Map.Entry<Path, StreamSettings> stream : streams.entrySet()) {
-                waits.add(new OrderWait(stream.getKey(), SystemNanoClock.INSTANCE, stream.getValue()));
+                waits.add(new OrderWait(stream.getKey(), stream.getValue()));
             }
             await(waits);
         } catch (final IOException e) {
@@ -82,7 +83,7 @@ final class StreamOrders {
             for (final Path directory : directories) {
                 deletions.add(new Deletion(directory, SystemNanoClock.INSTANCE));
                 if (deletions.getLast().needsOrder()) {
-                    waits.add(new OrderWait(directory, Order.DELETE, SystemNanoClock.INSTANCE));
+                    waits.add(new OrderWait(directory, Order.DELETE, Caller.SYSTEM));
                 }
             }
             await(waits);

@@ -14,6 +14,8 @@ import io.venation.journal.internal.PeerStatus;
 import io.venation.link.Acknowledgement;
 import io.venation.link.MessageProof;
 import io.venation.link.StreamStatus;
+import io.venation.link.internal.request.Request;
+import io.venation.link.internal.site.Caller;
 import io.venation.link.internal.site.Promotion;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.security.KeyDirectory;
@@ -27,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.SystemEpochClock;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
@@ -306,9 +307,8 @@ final class SitesTest {
 
     private static void continueAlone(final Site site) throws Exception {
         try (Promotion promotion =
-                new Promotion(site.broker.directory, true, Kernels.select(), SystemEpochClock.INSTANCE)) {
+                new Promotion(site.broker.directory, new Request.Promote(true, true, false), Caller.SYSTEM)) {
             Broker.await(() -> promotion.poll() != null);
-            promotion.continueAlone();
         }
     }
 

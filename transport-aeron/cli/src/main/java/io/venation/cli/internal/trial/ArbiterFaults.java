@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.SystemEpochClock;
 
 /** Injects the faults of {@code venation try link --arbiter}. No operator helps, and the writer moves to each new original. One thread. */
 final class ArbiterFaults implements LinkTrial.Faults {
@@ -133,7 +132,7 @@ final class ArbiterFaults implements LinkTrial.Faults {
 
     private void switchOver(final String label, final TriedSite target) throws IOException {
         trial.print(label + "a planned switchover from " + original + " to " + target + " (link promote)");
-        try (Promotion promotion = new Promotion(target.journal, false, trial.kernels, SystemEpochClock.INSTANCE)) {
+        try (Promotion promotion = new Promotion(target.journal, false)) {
             await(target + " is promoted", () -> promotion.poll() != null);
         }
         await("the writer is at " + target, () -> original.equals(target));

@@ -9,7 +9,6 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.agrona.concurrent.SystemEpochClock;
 
 /** Injects the faults of {@code venation try link}. Each ends when all sites work again. One thread. */
 final class LinkFaults implements LinkTrial.Faults {
@@ -183,7 +182,7 @@ final class LinkFaults implements LinkTrial.Faults {
     }
 
     private Promotion promotion(final TriedSite site, final boolean isForced) throws IOException {
-        return new Promotion(site.journal, isForced, trial.kernels, SystemEpochClock.INSTANCE);
+        return new Promotion(site.journal, isForced);
     }
 
     private void promote(final TriedSite site, final boolean isForced) throws IOException {

@@ -6,7 +6,7 @@ import io.venation.cli.internal.process.ChildJvm;
 import io.venation.cli.internal.process.CommandFailure;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.SiteState;
-import io.venation.link.internal.site.SiteLocks;
+import io.venation.link.internal.site.ServiceLock;
 import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
 import java.io.IOException;
@@ -104,7 +104,7 @@ final class TriedSite {
 
     /** Throws until the process has opened the journal. */
     void requireServed() throws IOException {
-        if (!SiteLocks.isHeld(journal, SiteLocks.RUN)) {
+        if (!ServiceLock.isHeld(journal)) {
             throw new IOException("it has not opened its journal");
         }
     }

@@ -8,9 +8,11 @@ import io.venation.link.Failover;
 import io.venation.link.internal.CredentialWatch;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.arbiter.EtcdArbiter;
+import io.venation.link.internal.request.UnixSockets;
 import io.venation.link.internal.sink.Sink;
 import io.venation.link.internal.sink.SinkStream;
-import io.venation.link.internal.site.Arbitration;
+import io.venation.link.internal.site.ArbiterSettings;
+import io.venation.link.internal.site.SiteOptions;
 import io.venation.link.internal.site.SiteStreams;
 import io.venation.link.internal.source.Source;
 import io.venation.link.internal.source.SourceStream;
@@ -99,9 +101,10 @@ public final class LinkAgent implements Agent, AutoCloseable {
         arbiter = failover == null ? null : new EtcdArbiter(failover);
         site = new SiteStreams(
                 env,
-                new SiteStreams.Options(
+                new SiteOptions(
                         plan.siteName(),
                         plan.directories,
+                        new UnixSockets(),
                         plan.endpoint != null,
                         plan.creates,
                         plan.rewinds,
@@ -110,7 +113,7 @@ public final class LinkAgent implements Agent, AutoCloseable {
                         FrameJournal.SEGMENT_FRAMES,
                         failover == null
                                 ? null
-                                : new Arbitration.Settings(
+                                : new ArbiterSettings(
                                         arbiter,
                                         failover.arbiter().getPath().hashCode() | 1,
                                         peers.minInSync(),

@@ -2,10 +2,10 @@ package io.venation.link.internal.site;
 
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.Members;
-import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.arbiter.RecordClient;
+import io.venation.link.internal.request.Order;
 import io.venation.link.internal.wire.Report;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,31 +24,21 @@ import org.agrona.CloseHelper;
  * Decides what a site asks of its arbiter. One site, the <i>owner</i>, renews the record, changes the in-sync sets, and moves all streams
  * to itself. The others read the record. Time decides only when a site asks, and each {@link Seat} decides what it may ask. One thread.
  */
-public final class Arbitration implements Ownership {
-    /** Begins each fault that this class reports to the peers. */
-    static final String FAULT = "cannot continue, because ";
+final class Arbitration implements Ownership {
 
     private static final long TURN_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long READ_NS = TimeUnit.MILLISECONDS.toNanos(400);
     private static final int RENEWALS_PER_SILENCE = 4;
-
-    /**
-     * Contains the settings of automatic failover.
-     *
-     * @param name      a hash of the record's key, which is odd. Sites compare it.
-     * @param minimum   size of an in-sync set that acknowledges.
-     * @param silenceNs after which a site counts as lost.
-     */
-    public record Settings(Arbiter arbiter, int name, int minimum, long silenceNs) {}
 
     @FunctionalInterface
     private interface Step {
         void run(SiteStream stream, Seat seat) throws IOException;
     }
 
-    final Settings settings;
+    private final ArbiterSettings settings;
 
-    private final SiteStreams site;
+    private final SiteContext site;
+    private final StreamTable streams;
     private final RecordClient client;
     private final RecordCheck check;
     private final DiskProbe probe;
@@ -71,18 +61,19 @@ public final class Arbitration implements Ownership {
     private String problem = "";
     private String fault = "";
 
-    Arbitration(final SiteStreams site, final Settings settings) {
+    Arbitration(final SiteContext site, final StreamTable streams, final ArbiterSettings settings) {
         this.site = site;
+        this.streams = streams;
         this.settings = settings;
-        catalog = new Catalog(site);
-        check = new RecordCheck(site, settings.silenceNs());
+        catalog = new Catalog(site, streams);
+        check = new RecordCheck(site, streams, settings.silenceNs());
         probe = new DiskProbe(site.env, settings.silenceNs());
         client = new RecordClient(settings.arbiter(), site.env.clock(), site.env.turns()::wake);
         turnNs = site.env.clock().nanoTime() - TURN_NS;
     }
 
-    /** Returns why the copies should take over although they hear this site, or an empty text. */
-    String fault() {
+    @Override
+    public String fault() {
         return fault;
     }
 
@@ -92,8 +83,8 @@ public final class Arbitration implements Ownership {
     }
 
     @Override
-    public boolean allows(final SiteStream stream, final Order order) {
-        final Seat seat = stream.seat();
+    public boolean allows(final String name, final Order order) {
+        final Seat seat = streams.get(name).seat();
         return seat != null && (order == Order.REWIND ? seat.mustYield() : order == Order.RESTART && seat.mayRestart());
     }
 
@@ -130,24 +121,25 @@ public final class Arbitration implements Ownership {
     }
 
     @Override
-    public boolean isVoid(final SiteStream stream) {
+    public boolean isVoid(final String name) {
+        final SiteStream stream = streams.get(name);
         return stream.seat() != null && stream.seat().isBlank() && isForeign(stream.name, stream.streamId());
     }
 
     @Override
-    public void hurry() {
+    public void onRoleChanged() {
         turnNs -= TURN_NS;
     }
 
     private List<Seat> seats() {
-        return site.streams().stream()
+        return streams.all().stream()
                 .map(SiteStream::seat)
                 .filter(Objects::nonNull)
                 .toList();
     }
 
     private void forEachSeat(final Step step) {
-        for (final SiteStream stream : site.streams()) {
+        for (final SiteStream stream : streams.all()) {
             if (stream.seat() != null) {
                 stream.attempt(() -> step.run(stream, stream.seat()));
             }
@@ -161,7 +153,7 @@ public final class Arbitration implements Ownership {
             return 0;
         }
         turnNs = nowNs;
-        probe.doWork(site.streams(), nowNs);
+        probe.doWork(streams.all(), nowNs);
         final ArbiterRecord record = client.record();
         final Map<String, Row> rows = record == null ? Map.of() : record.rows();
         forEachSeat((stream, seat) ->
@@ -176,7 +168,13 @@ public final class Arbitration implements Ownership {
             check.onAnswer(record, nowNs);
         }
         updateProblem();
-        forEachSeat((_, seat) -> seat.store(answer, health(seat)));
+        forEachSeat((stream, seat) -> {
+            final Members.Health health = health(seat);
+            if (seat.isElected()) {
+                stream.takeOver();
+            }
+            seat.store(answer, health);
+        });
         if (record != null) {
             catalog.follow(rows.keySet(), nowNs);
             if (isOwner && client.problem().isEmpty()) {
@@ -218,7 +216,7 @@ public final class Arbitration implements Ownership {
 
     private void updateFault(final Map<String, Row> rows, final long nowNs) {
         String next = "";
-        for (final SiteStream stream : site.streams()) {
+        for (final SiteStream stream : streams.all()) {
             final Seat seat = stream.seat();
             final boolean leads = seat != null && seat.leads();
             if (probe.isFailing() || (leads && seat.isFailing())) {
@@ -231,11 +229,11 @@ public final class Arbitration implements Ownership {
                 next = "it is not the recorded original of " + PrintableText.of(stream.name);
             }
         }
-        next = next.isEmpty() ? "" : FAULT + next;
+        next = next.isEmpty() ? "" : Report.Inquiry.OBSTACLE + next;
         if (!next.equals(fault)) {
             fault = next;
             site.options.log().accept(fault.isEmpty() ? "this site can continue" : "this site " + fault);
-            site.streams().forEach(SiteStream::wake);
+            streams.all().forEach(SiteStream::wake);
         }
     }
 
@@ -268,7 +266,7 @@ public final class Arbitration implements Ownership {
         final Map<String, Row> seized =
                 !record.isPaused() && (isAbandoned || isOwner) ? seize(record, nowNs) : Map.of();
         final boolean owns =
-                isOwner || !seized.isEmpty() || site.streams().stream().anyMatch(stream -> claims(stream, isAbandoned));
+                isOwner || !seized.isEmpty() || streams.all().stream().anyMatch(stream -> claims(stream, isAbandoned));
         final Map<String, Row> rows = new HashMap<>(record.rows());
         final List<UUID> deleted = new ArrayList<>(record.deleted());
         final Set<String> partners = partners(nowNs);
@@ -286,7 +284,7 @@ public final class Arbitration implements Ownership {
             if (owns && seat.leads() && stream.allows(Order.DELETE)) {
                 rows.computeIfPresent(stream.name, (_, row) -> isForeign ? row : null);
                 deleted.add(seat.streamId());
-            } else if (!isVoid(stream)) {
+            } else if (!isVoid(stream.name)) {
                 final Row row = seat.propose(owns && !isForeign, partners);
                 rows.compute(stream.name, (_, recorded) -> row == null && isForeign ? recorded : row);
             }
@@ -321,7 +319,7 @@ public final class Arbitration implements Ownership {
     }
 
     private boolean lacks(final String name) {
-        return site.stream(name) == null || site.stream(name).streamId() == null;
+        return streams.get(name) == null || streams.get(name).streamId() == null;
     }
 
     private boolean isAtPeer(final String name) {
@@ -343,12 +341,12 @@ public final class Arbitration implements Ownership {
     private Map<String, Row> seize(final ArbiterRecord record, final long nowNs) {
         final Set<String> needed = new HashSet<>(record.rows().keySet());
         needed.removeIf(name -> record.rows().get(name).isForming() && lacks(name));
-        final List<SiteStream> others = site.streams().stream()
+        final List<SiteStream> others = streams.all().stream()
                 .filter(stream -> needed.contains(stream.name)
                         && (stream.seat() == null || !stream.seat().hasOrGetsRow()))
                 .toList();
         if (others.isEmpty()
-                || !Set.copyOf(site.names()).containsAll(needed)
+                || !Set.copyOf(streams.names()).containsAll(needed)
                 || (!record.isReleased()
                         && others.stream().anyMatch(stream -> stream.unservedNs(nowNs) < settings.silenceNs()))) {
             return Map.of();
@@ -400,7 +398,7 @@ public final class Arbitration implements Ownership {
     }
 
     @Override
-    public void onClosed(final SiteStream stream) {
-        gathering.stop(stream);
+    public void onClosed(final String name) {
+        gathering.stop(name);
     }
 }

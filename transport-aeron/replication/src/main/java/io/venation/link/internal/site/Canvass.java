@@ -22,36 +22,29 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 
-/** Asks all other sites for one promotion, fetches the frames that no lane brings, and names the rest. */
+/** Fetches the frames that no lane brings during one attempt of a promotion, and names the rest. */
 final class Canvass {
-    /** A site that runs connects within this time. */
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(6);
-
     private record Fetched(Heard from, JournalControl.Position start, ByteBuffer frames) {}
 
-    private final SiteStream stream;
+    private final StreamContext stream;
+    private final Following following;
     private final long startNs;
 
     /** By connection: the frame that it has failed to bring. */
     private final Map<ReportExchange, Long> lacking = new HashMap<>();
 
     private Fetched fetched;
-    private boolean isFetching;
+
     private DiskFault fetchFault;
 
-    Canvass(final SiteStream stream, final long nowNs) {
+    Canvass(final StreamContext stream, final Following following) {
         this.stream = stream;
-        startNs = nowNs;
-        stream.ask();
-        stream.site.links.forEach(link -> link.sink().hurry());
-    }
-
-    private long elapsedNs() {
-        return stream.site.env.clock().nanoTime() - startNs;
+        this.following = following;
+        startNs = stream.site.env.clock().nanoTime();
     }
 
     /** Returns the known sites and the peers that have not answered. */
@@ -63,17 +56,16 @@ final class Canvass {
         return names;
     }
 
-    /** Returns whether it is worth waiting for answers. An original whose connections have ended has been silent long enough. */
-    boolean awaitsAnswers() {
+    /** Returns whether an answer is worth waiting for. An original whose connections have ended has been silent long enough. */
+    boolean isAnswerDue() {
         final boolean isOnItsWay = stream.site.links.stream()
                 .anyMatch(link -> stream.reportOf(link) == null
                         ? !silent().contains(link.peer())
                         : !stream.hasAnswered(link.sink().reports()));
-        return elapsedNs() < PATIENCE_NS
-                && (isOnItsWay
-                        || silent().stream()
-                                .map(name -> stream.served.peers.named(name).journal())
-                                .anyMatch(last -> last == null || !last.isOriginal()));
+        return isOnItsWay
+                || silent().stream()
+                        .map(name -> stream.served.peers.named(name).journal())
+                        .anyMatch(last -> last == null || !last.isOriginal());
     }
 
     /** Returns the end of a site's frames that continue this journal's epochs. */
@@ -85,46 +77,28 @@ final class Canvass {
         return isClone ? 0 : Math.min(journal.durable(), own.fork(journal.lineage(), StreamEpoch::sequence));
     }
 
-    boolean isFetching() {
-        return isFetching;
+    /** Requests the next frames, unless the connection is busy. */
+    void fetch(final Heard source) {
+        final JournalControl.Position end = stream.served.control.durablePosition();
+        if (end != null) {
+            source.via()
+                    .fetch
+                    .tryRequest(
+                            stream.name, end, frames -> fetched = new Fetched(source, end, ByteBuffer.wrap(frames)));
+        }
     }
 
-    /** Appends the fetched frames, and requests the next ones unless a lane can bring them. Returns whether a site has more. */
-    boolean fetch(final List<Heard> heard) throws IOException {
-        isFetching = false;
+    /** Returns whether a connection has failed to bring the next frame. */
+    boolean hasFailed(final ReportExchange via) {
+        return Objects.equals(lacking.get(via), stream.served.control.durable());
+    }
+
+    void appendFetched() throws IOException {
         if (fetched != null) {
             final Fetched last = fetched;
             fetched = null;
             append(last);
         }
-        final JournalControl control = stream.served.control;
-        final JournalControl.Position end = control.durablePosition();
-        if (end == null) {
-            return true;
-        }
-        final List<Heard> ahead = heard.stream()
-                .filter(peer -> endOf(peer.peer(), peer.journal()) > end.sequence())
-                .toList();
-        final List<Heard> able = ahead.stream()
-                .filter(peer -> peer.journal().first() <= end.sequence()
-                        && lacking.getOrDefault(peer.via(), -1L) != end.sequence())
-                .toList();
-        // The report of a lane's connection can be older than that of the other one.
-        if (!control.isCopy()
-                || heard.stream()
-                        .noneMatch(peer -> !peer.via().isInbound()
-                                && able.stream().anyMatch(other -> other.name().equals(peer.name()))
-                                && peer.isIn(control.state())
-                                && !peer.journal().isFenced())) {
-            for (final Heard peer : able) {
-                isFetching = true;
-                peer.via()
-                        .fetch
-                        .tryRequest(
-                                stream.name, end, frames -> fetched = new Fetched(peer, end, ByteBuffer.wrap(frames)));
-            }
-        }
-        return !ahead.isEmpty();
     }
 
     private void append(final Fetched batch) throws IOException {
@@ -132,7 +106,7 @@ final class Canvass {
         final long next = batch.start().sequence();
         final int count = Math.clamp(
                 endOf(batch.from().peer(), source) - next, 0, batch.frames().remaining() / SealedFrameLayout.LENGTH);
-        try (FrameJournal journal = stream.openJournal();
+        try (FrameJournal journal = following.openJournal();
                 Arena arena = Arena.ofConfined()) {
             if (!batch.start().equals(journal.control().durablePosition())) {
                 return;
@@ -161,10 +135,11 @@ final class Canvass {
         }
     }
 
-    /** Returns null unless this site's disk has refused the frames of another site during this promotion. */
-    DiskFault diskFault() {
-        final DiskFault ofLane = stream.following.diskFault();
-        return ofLane != null && ofLane.timeNs() - startNs >= 0 ? ofLane : fetchFault;
+    /** Returns why this site's disk has refused the frames of another site during this attempt, or an empty text. */
+    String diskFault() {
+        final DiskFault ofLane = following.diskFault();
+        final DiskFault fault = ofLane != null && ofLane.timeNs() - startNs >= 0 ? ofLane : fetchFault;
+        return fault == null ? "" : fault.reason();
     }
 
     /** Names the frames that other sites have reported, and that this one lacks. */
@@ -200,7 +175,7 @@ final class Canvass {
         } else if (stream.site.exchanges.isEmpty()) {
             warnings.add("no other site was asked, because this one has no peer");
         }
-        for (final SiteStreams.Link link : stream.site.links) {
+        for (final Link link : stream.site.links) {
             if (!silent.contains(link.peer())
                     && (link.sink().reports() == null
                             || !stream.hasAnswered(link.sink().reports()))) {

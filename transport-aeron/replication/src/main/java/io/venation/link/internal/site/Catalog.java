@@ -4,6 +4,7 @@ import io.venation.frame.internal.PrintableText;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.Worker;
+import io.venation.link.internal.request.Order;
 import io.venation.link.internal.wire.SiteFacts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -20,11 +20,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 
-/** Gives a site the streams that its {@link Ownership} lists, and deletes those that it lists as deleted. One thread. */
+/** Gives a site the streams that its {@link Group} lists, and deletes those that it lists as deleted. One thread. */
 final class Catalog implements AutoCloseable {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
 
-    private final SiteStreams site;
+    private final SiteContext site;
+    private final StreamTable streams;
 
     /** By each recorded stream that this site lacks: when it has last tried to add it. */
     private final Map<String, Long> addedNs = new HashMap<>();
@@ -37,27 +38,28 @@ final class Catalog implements AutoCloseable {
 
     private final Queue<String> problems = new ConcurrentLinkedQueue<>();
 
-    Catalog(final SiteStreams site) {
+    Catalog(final SiteContext site, final StreamTable streams) {
         this.site = site;
+        this.streams = streams;
     }
 
     void follow(final Set<String> names, final long nowNs) {
         for (String problem = problems.poll(); problem != null; problem = problems.poll()) {
             site.options.log().accept(problem);
         }
-        for (final SiteStream stream : List.copyOf(site.streams())) {
+        for (final SiteStream stream : streams.all()) {
             if (stream.streamId() != null) {
-                stream.attempt(() -> follow(stream, nowNs));
+                stream.attempt(() -> follow(stream));
             }
         }
-        livingTags.keySet().removeIf(name -> site.stream(name) == null);
-        addedNs.keySet().removeIf(name -> site.stream(name) != null || !names.contains(name));
+        livingTags.keySet().removeIf(name -> streams.get(name) == null);
+        addedNs.keySet().removeIf(name -> streams.get(name) != null || !names.contains(name));
         for (final String name : names) {
             final Long lastNs = addedNs.get(name);
-            if (site.stream(name) == null && (lastNs == null || nowNs - lastNs >= RETRY_NS)) {
+            if (streams.get(name) == null && (lastNs == null || nowNs - lastNs >= RETRY_NS)) {
                 addedNs.put(name, nowNs);
-                final String problem = tryAdd(name, nowNs);
-                if (lastNs == null && site.stream(name) == null) {
+                final String problem = tryAdd(name);
+                if (lastNs == null && streams.get(name) == null) {
                     site.options
                             .log()
                             .accept(PrintableText.of(
@@ -67,55 +69,55 @@ final class Catalog implements AutoCloseable {
         }
     }
 
-    private void follow(final SiteStream stream, final long nowNs) throws IOException {
+    private void follow(final SiteStream stream) throws IOException {
         final SiteFacts facts = stream.served.peers.own.facts();
-        if (!site.ownership.isDeleted(stream.streamId()) && !site.ownership.isVoid(stream)) {
+        if (!site.group.isDeleted(stream.streamId()) && !site.group.isVoid(stream.name)) {
             livingTags.put(stream.name, facts.tag());
         } else if (site.options.directories().isRequired(stream.directory)) {
             stream.logOnce(
                     "the original has deleted or replaced the stream. This site keeps it, because it names the directory");
         } else if (facts.tag() != 0 && !stream.allows(Order.DELETE)) { // that command deletes it
             if (facts.ancestors().isEmpty() || Objects.equals(livingTags.get(stream.name), facts.tag())) {
-                delete(stream, nowNs);
+                delete(stream);
             } else {
-                setAside(stream, facts, nowNs);
+                setAside(stream, facts);
             }
         }
     }
 
     /** A copied directory that appears after the deletion can be the last backup of its stream. */
-    private void setAside(final SiteStream stream, final SiteFacts facts, final long nowNs) throws IOException {
+    private void setAside(final SiteStream stream, final SiteFacts facts) throws IOException {
         final Path kept =
                 stream.directory.resolveSibling(".restored-" + HexFormat.of().toHexDigits(facts.tag()));
         Files.move(stream.directory, kept, StandardCopyOption.ATOMIC_MOVE);
-        site.list(nowNs);
+        streams.list();
         stream.log("the stream was deleted, and this directory is a copy or a backup of it, so it is now " + kept
                 + ". To use its messages again, create the stream, and write the output of: venation link read --unacknowledged "
                 + kept);
     }
 
     /** Returns the error after a colon, or an empty text. */
-    private String tryAdd(final String name, final long nowNs) {
+    private String tryAdd(final String name) {
         try {
             if (JournalSearch.isStreamName(name)) {
                 site.options.directories().add(name);
             }
-            site.list(nowNs);
+            streams.list();
             return "";
         } catch (final IOException | IllegalArgumentException e) {
             return ": " + e.getMessage();
         }
     }
 
-    private void delete(final SiteStream stream, final long nowNs) {
+    private void delete(final SiteStream stream) {
         try {
             if (remover != null && remover.oldestTask() != Worker.NO_TASK) { // it can be using the hidden name
                 return;
             }
             final Deletion deletion = new Deletion(stream.directory, site.env.clock());
-            final boolean isDeleted = site.ownership.isDeleted(stream.streamId());
+            final boolean isDeleted = site.group.isDeleted(stream.streamId());
             deletion.begin();
-            site.list(nowNs);
+            streams.list();
             stream.log(
                     isDeleted
                             ? "deleted the stream, as its original has"

@@ -68,7 +68,7 @@ public final class Deletion {
     }
 
     /**
-     * Returns whether {@link Order#DELETE} must succeed before {@link #begin}, and stay open until then. All sites then delete the stream.
+     * Returns whether the order to delete must succeed before {@link #begin}, and stay open until then. All sites then delete the stream.
      *
      * @throws StoreException if only another site can give that order.
      */
@@ -130,7 +130,7 @@ public final class Deletion {
      */
     public boolean tryFinish() throws IOException {
         final long nowNs = clock.nanoTime();
-        if (nowNs - startNs < RELEASE_NS && SiteLocks.isHeld(hidden, SiteLocks.RUN)) {
+        if (nowNs - startNs < RELEASE_NS && ServiceLock.isHeld(hidden)) {
             quietNs = nowNs + RETURN_NS;
         }
         if (nowNs - quietNs < 0) {

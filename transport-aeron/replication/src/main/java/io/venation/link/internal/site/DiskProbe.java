@@ -1,5 +1,6 @@
 package io.venation.link.internal.site;
 
+import io.venation.journal.internal.Refusals;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.Worker;
 import io.venation.store.internal.StoreFiles;
@@ -49,7 +50,7 @@ final class DiskProbe implements AutoCloseable {
         turnNs = nowNs;
         if (nowNs - startNs >= INTERVAL_NS && worker.oldestTask() == Worker.NO_TASK) {
             final List<Path> directories = streams.stream()
-                    .map(stream -> stream.directory.resolve(SiteLocks.RUN))
+                    .map(stream -> stream.directory.resolve(Refusals.SERVICE))
                     .toList();
             startNs = nowNs;
             isAwaited = true;

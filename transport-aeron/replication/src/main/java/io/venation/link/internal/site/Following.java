@@ -7,6 +7,8 @@ import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.SiteState;
+import io.venation.link.internal.replica.Event;
+import io.venation.link.internal.request.Order;
 import io.venation.link.internal.sink.DiskFault;
 import io.venation.link.internal.sink.SinkStream;
 import io.venation.link.internal.wire.Report;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Lets one stream of a site copy the best peer, and decides when it may record a gap. */
 final class Following {
@@ -26,11 +29,14 @@ final class Following {
     /** A failed attempt at a frame. If the peer no longer has that frame, it can continue at {@code keptFrom}, which is otherwise -1. */
     private record Refusal(Lineage lineage, long untilNs, long next, long keptFrom) {}
 
-    private final SiteStream stream;
-    private final Map<SiteStreams.Link, Refusal> refusals = new HashMap<>();
+    private final StreamContext stream;
+    /** Returns null without an arbiter or a journal. */
+    private final Supplier<Seat> seat;
+
+    private final Map<Link, Refusal> refusals = new HashMap<>();
 
     /** Both are null unless the journal copies a peer. */
-    private SiteStreams.Link followed;
+    private Link followed;
 
     private SinkStream copy;
 
@@ -42,11 +48,12 @@ final class Following {
     /** If this original lacks its last frames: the end up to which it has fetched them. Otherwise -1. */
     private long healedEnd = -1;
 
-    Following(final SiteStream stream) {
+    Following(final StreamContext stream, final Supplier<Seat> seat) {
+        this.seat = seat;
         this.stream = stream;
     }
 
-    SiteStreams.Link link() {
+    Link link() {
         return followed;
     }
 
@@ -63,9 +70,11 @@ final class Following {
         return copy == null ? null : copy.diskFault();
     }
 
-    /** Returns whether the source has been told of all frames. */
-    boolean isReported() {
-        return copy == null || copy.isReported();
+    Event.Lane lane() {
+        if (copy == null) {
+            return Event.Lane.NONE;
+        }
+        return copy.isReported() ? Event.Lane.REPORTED : Event.Lane.UNREPORTED;
     }
 
     private boolean restarts() {
@@ -89,9 +98,9 @@ final class Following {
         restarts = stream.allows(Order.RESTART);
         refusals.entrySet().removeIf(refusal -> isOutdated(refusal.getKey(), refusal.getValue()));
         final boolean heals = state != null && state.isWritable() && updateHealing();
-        final SourceChoice choice = new SourceChoice(stream, state, heals ? healedEnd : -1);
-        final SiteStreams.Link afterGap = restarts() ? afterGap(choice) : null;
-        final SiteStreams.Link best = afterGap != null
+        final SourceChoice choice = new SourceChoice(stream, seat.get(), state, heals ? healedEnd : -1);
+        final Link afterGap = restarts() ? afterGap(choice) : null;
+        final Link best = afterGap != null
                 ? afterGap
                 : choice.best(
                         followed,
@@ -111,8 +120,8 @@ final class Following {
         }
     }
 
-    private void start(final SiteStreams.Link link, final boolean heals) throws IOException {
-        final SiteStreams.Options options = stream.site.options;
+    private void start(final Link link, final boolean heals) throws IOException {
+        final SiteOptions options = stream.site.options;
         copy = link.sink()
                 .add(
                         new SinkStream.Options(
@@ -128,23 +137,23 @@ final class Following {
         followed = link;
         copy.heals(heals);
         copy.requireDirectory();
-        copy.hasArbiter(stream.site.arbitration != null);
+        copy.hasArbiter(stream.site.options.arbitration() != null);
         copy.admits(reply -> stream.served == null
-                || new SourceChoice(stream, stream.served.control.state(), -1)
+                || new SourceChoice(stream, seat.get(), stream.served.control.state(), -1)
                         .admits(link, reply.lineage(), reply.site(), reply.isOriginal()));
     }
 
     /** Returns the peer that leaves the shortest gap, if no peer has the next frame. Otherwise returns null. */
-    private SiteStreams.Link afterGap(final SourceChoice choice) {
-        final List<SiteStreams.Link> links = stream.site.links;
-        final SiteStreams.Link best = links.stream()
+    private Link afterGap(final SourceChoice choice) {
+        final List<Link> links = stream.site.links;
+        final Link best = links.stream()
                 .filter(link -> lacksNext(link) && choice.isCandidate(link))
                 .min(Comparator.comparingLong(link -> refusals.get(link).keptFrom()))
                 .orElse(null);
         if (best == null) {
             return null;
         }
-        for (final SiteStreams.Link link : links) {
+        for (final Link link : links) {
             if (!lacksNext(link)
                     && choice.mayHaveFramesBefore(link, refusals.get(best).keptFrom())) {
                 final String reason =
@@ -162,11 +171,11 @@ final class Following {
         return best;
     }
 
-    private boolean lacksNext(final SiteStreams.Link link) {
+    private boolean lacksNext(final Link link) {
         return refusals.containsKey(link) && refusals.get(link).keptFrom() >= 0;
     }
 
-    private boolean isOutdated(final SiteStreams.Link link, final Refusal refusal) {
+    private boolean isOutdated(final Link link, final Refusal refusal) {
         final boolean isPassed = refusal.keptFrom() >= 0 && (end() < refusal.next() || end() >= refusal.keptFrom());
         if (isPassed && stream.served != null) {
             stream.served.peers.list().forEach(peer -> {
@@ -177,7 +186,7 @@ final class Following {
         return isPassed || !Objects.equals(refusal.lineage(), lineageOf(link));
     }
 
-    private Lineage lineageOf(final SiteStreams.Link link) {
+    private Lineage lineageOf(final Link link) {
         final Report answer = stream.reportOf(link);
         return answer == null || answer.journal() == null
                 ? null
@@ -206,7 +215,7 @@ final class Following {
         // An original does not skip its own frames.
         final long keptFrom = copy.heals() ? -1 : copy.keptFrom();
         refusals.put(followed, new Refusal(lineageOf(followed), nowNs + RETRY_NS, end(), keptFrom));
-        if (copy.needsRewind() && stream.site.arbitration != null) {
+        if (copy.needsRewind() && stream.site.options.arbitration() != null) {
             stream.logOnce("this site has other frames than " + followed.name()
                     + ", and rewinds when the arbiter names that site's epoch");
         } else if (keptFrom < 0 || !restarts()) {
@@ -227,6 +236,12 @@ final class Following {
             copy = null;
             followed = null;
         }
+    }
+
+    /** Stops, and opens the journal for a change of its role. */
+    FrameJournal openJournal() throws IOException {
+        stop();
+        return FrameJournal.open(stream.directory, stream.site.env.kernels(), stream.site.env.epochClock(), true);
     }
 
     /** Drops what belongs to a journal that is closed. */

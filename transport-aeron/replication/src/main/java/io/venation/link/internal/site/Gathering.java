@@ -1,63 +1,58 @@
 package io.venation.link.internal.site;
 
+import io.venation.link.internal.request.Answer;
+import io.venation.link.internal.request.Reply;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 
 /** Moves the remaining streams to their owner, each in a switchover. So the promotion of one stream moves them all. */
 final class Gathering {
-    /** Leaves the lock of a promotion to the operator between two attempts. */
+    /** The time between two attempts. */
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
 
-    private final Map<SiteStream, Promotion> promotions = new HashMap<>();
-    private final Map<SiteStream, Long> failedNs = new HashMap<>();
-    private final Set<SiteStream> pulled = new HashSet<>();
+    // Each by the name of its stream.
+    private final Map<String, Reply> promotions = new HashMap<>();
+    private final Map<String, Long> failedNs = new HashMap<>();
+    private final Set<String> pulled = new HashSet<>();
 
     /** Returns whether this class has asked for a stream, and not the operator. */
     boolean hasPulled(final SiteStream stream) {
-        return pulled.contains(stream);
+        return pulled.contains(stream.name);
     }
 
     /** Takes the next step. {@code isWanted} is true if this site is the owner, and hears another original of the stream. */
     void pull(final SiteStream stream, final boolean hasArrived, final boolean isWanted, final long nowNs)
             throws IOException {
-        if (hasArrived
-                || (pulled.contains(stream)
-                        && !promotions.containsKey(stream)
-                        && SiteLocks.isHeld(stream.directory, SiteLocks.PROMOTE))) {
-            pulled.remove(stream);
+        final String name = stream.name;
+        final boolean isOperated = !promotions.containsKey(name) && stream.isBeingPromoted();
+        if (hasArrived || isOperated) {
+            pulled.remove(name);
         }
         if (!isWanted) {
-            CloseHelper.quietClose(promotions.remove(stream));
-            return;
-        }
-        if (!promotions.containsKey(stream)) {
-            if ((failedNs.containsKey(stream) && nowNs - failedNs.get(stream) < RETRY_NS)
-                    || SiteLocks.isHeld(stream.directory, SiteLocks.PROMOTE)) {
-                return;
+            CloseHelper.close(promotions.remove(name));
+        } else if (promotions.containsKey(name)) {
+            final Optional<Answer> answer = promotions.get(name).poll();
+            answer.ifPresent(_ -> promotions.remove(name).close());
+            if (answer.orElse(null) instanceof Answer.Refused(String reason)) {
+                failedNs.put(name, nowNs);
+                throw new StoreException(stream.directory, reason);
             }
-            promotions.put(
-                    stream,
-                    new Promotion(stream.directory, false, stream.site.env.kernels(), stream.site.env.epochClock()));
-            pulled.add(stream);
-        }
-        try {
-            promotions.get(stream).poll();
-        } catch (final StoreException e) {
-            failedNs.put(stream, nowNs);
-            CloseHelper.quietClose(promotions.remove(stream));
-            throw e;
+        } else if (!isOperated && !(failedNs.containsKey(name) && nowNs - failedNs.get(name) < RETRY_NS)) {
+            promotions.put(name, stream.promote(false));
+            pulled.add(name);
         }
     }
 
-    void stop(final SiteStream stream) {
-        CloseHelper.quietClose(promotions.remove(stream));
-        failedNs.remove(stream);
-        pulled.remove(stream);
+    void stop(final String name) {
+        CloseHelper.close(promotions.remove(name));
+        failedNs.remove(name);
+        pulled.remove(name);
     }
 }

@@ -4,6 +4,8 @@ import io.venation.frame.internal.PrintableText;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
+import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.link.internal.read.MessageSearch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -63,6 +65,21 @@ final class Losses {
             }
         }
         return "this site lacks " + String.join(", and ", parts);
+    }
+
+    /** Returns whether an original needs a new epoch, to give up lost frames or to outrank a rival. */
+    static boolean needsEpoch(final Path directory, final JournalControl control, final FrameKernels kernels)
+            throws IOException {
+        try (JournalReader reader = new JournalReader(directory, control, kernels)) {
+            return control.expectedEnd() > control.durable()
+                    || (control.state().members != null
+                            && control.state().members.size() == 0)
+                    || reader.lacksLastFrame()
+                    || control.peers().stream()
+                            .map(PeerStatus::alert)
+                            .anyMatch(alert ->
+                                    alert == Alert.CONFLICT || alert == Alert.TWIN || alert == Alert.ROLLED_BACK);
+        }
     }
 
     private static String count(final long count, final String unit) {

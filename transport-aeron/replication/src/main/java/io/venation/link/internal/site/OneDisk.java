@@ -1,9 +1,14 @@
 package io.venation.link.internal.site;
 
+import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.StreamStatus;
+import io.venation.store.StoreException;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Tells the operator how an original can continue without its peers. With an arbiter that works, {@code --min-in-sync} decides that. */
 public final class OneDisk {
@@ -29,12 +34,22 @@ public final class OneDisk {
         return lacksRecord(state) ? alone : "This site continues on one disk when the silent sites have left the set";
     }
 
-    /** Returns why a running site would end {@code --alone} at once and without an effect, or null. */
-    static String refusal(final SiteState state) {
+    /** Returns why a running site would end {@code --alone} at once and without an effect. */
+    static Optional<String> refusal(final SiteState state) {
         return hasMinimum(state) && state.members.health().problem().isEmpty() && !lacksRecord(state)
-                ? "--alone has no effect, because the arbiter works and the site runs with --min-in-sync "
-                        + state.members.minimum() + ". " + RESTART + ". To take the stream over, leave out --alone"
-                : null;
+                ? Optional.of("--alone has no effect, because the arbiter works and the site runs with --min-in-sync "
+                        + state.members.minimum() + ". " + RESTART + ". To take the stream over, leave out --alone")
+                : Optional.empty();
+    }
+
+    /** Lets the {@link Watermark} of an original rise without other sites, until one has caught up. Returns the warning for that. */
+    static String begin(final Path directory, final JournalControl control) throws IOException {
+        final SiteState next =
+                control.update(state -> state.watermark = state.isWritable() ? Watermark.ALL : state.watermark);
+        if (!Watermark.isAlone(next)) {
+            throw new StoreException(directory, "is not the original. See: venation link status " + directory);
+        }
+        return warning(next);
     }
 
     /** Returns the warning for an original that is alone. */

@@ -1,82 +1,65 @@
 package io.venation.link.internal.site;
 
-import io.venation.hashing.Kernels;
 import io.venation.internal.PrivateFiles;
-import io.venation.journal.JournalControl;
-import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.JournalDirectory;
-import io.venation.journal.internal.JournalGap;
-import io.venation.journal.internal.Members;
-import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.journal.internal.state.StateFiles;
 import io.venation.link.internal.JournalSearch;
-import io.venation.link.internal.wire.LinkProtocol;
+import io.venation.link.internal.request.Answer;
+import io.venation.link.internal.request.Order;
+import io.venation.link.internal.request.Request;
 import io.venation.store.StoreException;
 import io.venation.store.internal.StoreFiles;
-import io.venation.store.internal.StoreLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import org.agrona.CloseHelper;
-import org.agrona.concurrent.NanoClock;
+import java.util.function.LongFunction;
 
-/** Gives an {@link Order} to the site that runs on a directory, and watches the journal for the outcome. One thread, which polls. */
+/** Asks the site that runs on a directory for a step other than a promotion. One thread, which polls. */
 public final class OrderWait implements AutoCloseable {
-    /** A site finds a new directory within this time. */
-    private static final long START_NS = TimeUnit.SECONDS.toNanos(5);
-
-    /** It connects to a peer that runs, and hears its report, within this time. */
+    /** A site connects to a peer that runs, and hears its report, within this time. */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
+    /** A site that is not suspended answers within this time after that. */
+    private static final long ANSWER_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long SHARE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Path directory;
-    private final Order order;
-    private final NanoClock clock;
-    private long startNs;
+    private final LongFunction<Request> request;
+    private final SiteCall call;
+    private long sharedNs;
 
-    /** These three are null for a new stream. */
-    private JournalControl control;
-
-    private SiteState startState;
-    private List<JournalGap> startGaps;
-
-    /** Null unless a stream of {@code --together} is deleted. */
-    private StreamList list;
-
-    private StoreLock lock;
+    private OrderWait(final Path directory, final LongFunction<Request> request, final Caller caller) {
+        this.directory = directory;
+        this.request = request;
+        call = new SiteCall(directory, caller);
+    }
 
     /** Throws if the directory does not suit the order. */
-    public OrderWait(final Path directory, final Order order, final NanoClock clock) throws IOException {
-        this.directory = directory;
-        this.order = order;
-        this.clock = clock;
-        startNs = clock.nanoTime();
+    public OrderWait(final Path directory, final Order order, final Caller caller) throws IOException {
+        this(directory, patienceNs -> new Request.Allow(order, patienceNs), caller);
         if (order == Order.CREATE) {
             prepare();
-            return;
-        }
-        control = JournalControl.open(directory);
-        try {
-            startState = control.state();
-            startGaps = JournalGap.list(directory);
-            final Path listDirectory = order == Order.DELETE ? StreamList.of(directory) : null;
-            list = listDirectory == null ? null : new StreamList(listDirectory, Kernels.select());
-        } catch (final IOException | RuntimeException e) {
-            close();
-            throw e;
+        } else {
+            SiteCall.requireJournal(directory);
         }
     }
 
     /** Orders a new stream with settings. */
-    public OrderWait(final Path directory, final NanoClock clock, final StreamSettings settings) throws IOException {
-        this(directory, Order.CREATE, clock);
+    public OrderWait(final Path directory, final StreamSettings settings) throws IOException {
+        this(directory, Order.CREATE, Caller.SYSTEM);
         settings.plan(directory);
+    }
+
+    /** Waits until the site has answered a {@link Request.ContinueAlone}. */
+    public static void continueAlone(final Path directory) throws IOException, InterruptedException {
+        try (OrderWait wait = new OrderWait(directory, _ -> new Request.ContinueAlone(), Caller.SYSTEM)) {
+            SiteCall.await(wait::poll, ChronoUnit.FOREVER.getDuration());
+        }
     }
 
     private void prepare() throws IOException {
@@ -95,7 +78,7 @@ public final class OrderWait implements AutoCloseable {
     /** If the streams move together, only their original creates one. */
     private void requireOwner(final Path parent) throws IOException {
         final Path listDirectory = parent.resolve(StreamList.NAME);
-        final boolean hasList = Files.exists(listDirectory) && SiteLocks.isHeld(listDirectory, SiteLocks.RUN);
+        final boolean hasList = ServiceLock.isHeld(listDirectory);
         boolean isCopy = false;
         for (final Path other : hasList ? List.of(listDirectory) : JournalSearch.allIn(parent)) {
             final SiteState state = stateOf(other);
@@ -122,9 +105,9 @@ public final class OrderWait implements AutoCloseable {
         }
     }
 
-    /** Gives the site more time, because it takes a number of orders in turn. */
+    /** Gives the site more time, because it takes a number of orders in turn. Call it before the first poll. */
     public void shareWith(final int orderCount) {
-        startNs = clock.nanoTime() + orderCount * SHARE_NS;
+        sharedNs = orderCount * SHARE_NS;
     }
 
     /**
@@ -134,101 +117,26 @@ public final class OrderWait implements AutoCloseable {
      * @throws StoreException if no site runs on the directory, or it has not taken the step in time.
      */
     public String poll() throws IOException {
-        final String outcome = outcome();
-        final long elapsedNs = clock.nanoTime() - startNs;
-        if (outcome != null) {
-            return outcome;
-        }
-        if (!SiteLocks.isHeld(directory, SiteLocks.RUN)) {
-            if (elapsedNs >= START_NS) {
-                throw new StoreException(
-                        directory,
-                        "no `venation link run` serves this directory. Start it with this directory, or with --all-in and its parent. If it runs, its output has the reason, such as a full disk");
-            }
-        } else if (lock == null) {
-            lock = order.give(directory);
-        } else if (elapsedNs >= PATIENCE_NS) {
-            throw new StoreException(directory, delay() + ". The output of `venation link run` has the details");
-        }
-        return null;
-    }
-
-    private String outcome() throws IOException {
-        if (order == Order.CREATE) {
-            if (!JournalDirectory.hasJournal(directory)) {
+        if (!call.reachesSite(request.apply(PATIENCE_NS + sharedNs))) {
+            if (call.maySiteStart(sharedNs)) {
                 return null;
             }
-            try (JournalControl created = JournalControl.open(directory)) {
-                final Members members = created.state().members;
-                if (members != null && members.generation() == 0) { // the arbiter has not recorded it yet
-                    return null;
-                }
-                return created.isCopy()
-                        ? "a peer has the stream already, so this site copies it"
-                        : "created the stream, and this site is its original";
-            }
+            throw new StoreException(
+                    directory,
+                    "no `venation link run` serves this directory. Start it with this directory, or with --all-in and its parent. If it runs, its output has the reason, such as a full disk");
         }
-        control.requireInPlace();
-        if (order == Order.DELETE) {
-            return control.state().isDeleted() || isDeletedInList() ? "the deletion is recorded" : null;
+        final String advice = ". A step that has begun still finishes. See: venation link status " + directory;
+        final Answer.Done done = call.poll(Answer.Done.class, "its site has ended, or has closed the stream" + advice);
+        if (done == null && call.elapsedNs() >= PATIENCE_NS + 2 * sharedNs + ANSWER_NS) {
+            throw new StoreException(
+                    directory, "its site does not answer. It can be suspended, or wait for its disk" + advice);
         }
-        if (order == Order.RESTART) {
-            return JournalGap.list(directory).stream()
-                    .filter(gap -> !startGaps.contains(gap) && control.durable() >= gap.end())
-                    .map(gap -> "this site continues without the frames " + gap.first() + " to " + (gap.end() - 1))
-                    .findFirst()
-                    .orElse(null);
-        }
-        final SiteState state = control.state();
-        return state.role().isCopy()
-                        && !state.epoch().id().equals(startState.epoch().id())
-                ? "this site follows epoch " + state.epoch().text()
-                        + ". If it had other frames, they are in the newest directory tail-N"
-                : null;
-    }
-
-    private boolean isDeletedInList() throws IOException {
-        if (list == null) {
-            return false;
-        }
-        list.update();
-        return list.isDeleted(control.header().streamId());
-    }
-
-    private String delay() {
-        final String alerts = control == null
-                ? ""
-                : control.peers().stream()
-                        .map(this::alertOf)
-                        .filter(text -> !text.isEmpty())
-                        .collect(Collectors.joining(". "));
-        return switch (order) {
-            case CREATE ->
-                JournalSearch.isJournal(directory)
-                        ? "is not created yet, because the arbiter has not confirmed it. A late confirmation can still create the stream"
-                        : "is not created, because a peer has not answered that it lacks the stream. Each peer must run, must give this site the permission to read the stream, and must not create it too. With --together, a peer with that option must also confirm the entry in .streams. `venation link delete` removes the empty directory";
-            case REWIND ->
-                "has not been rewound"
-                        + (alerts.isEmpty()
-                                ? ", because no peer with a later epoch is connected"
-                                : " yet. A rewind that has begun still finishes. " + alerts);
-            case DELETE ->
-                "is not deleted, because " + (list == null ? "the arbiter has not" : "no other site has")
-                        + " confirmed it. A late confirmation can still delete the stream";
-            case RESTART ->
-                "has not been restarted"
-                        + (alerts.isEmpty() ? ", because no peer has deleted its next frames" : " yet. " + alerts);
-        };
-    }
-
-    private String alertOf(final PeerStatus peer) {
-        final Alert alert = peer.alert();
-        return alert == null ? "" : alert.text(peer.name(), LinkProtocol.streamName(directory));
+        return done == null ? null : done.line();
     }
 
     /** Withdraws the order. */
     @Override
     public void close() {
-        CloseHelper.quietCloseAll(lock, list, control);
+        call.close();
     }
 }

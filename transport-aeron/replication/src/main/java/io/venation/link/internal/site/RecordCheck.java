@@ -7,15 +7,17 @@ import io.venation.link.internal.wire.Report;
 
 /** Compares the record of the arbiter with the reports of the sites, to find a wrong URL or the record of another link. One thread. */
 final class RecordCheck {
-    private final SiteStreams site;
+    private final SiteContext site;
+    private final StreamTable streams;
     private final long patienceNs;
     private String mismatch = "";
     private long mismatchNs;
     private boolean isLasting;
 
     /** A report can be newer or older than a record, so a mismatch counts only after a time. */
-    RecordCheck(final SiteStreams site, final long patienceNs) {
+    RecordCheck(final SiteContext site, final StreamTable streams, final long patienceNs) {
         this.site = site;
+        this.streams = streams;
         this.patienceNs = patienceNs;
     }
 
@@ -31,7 +33,7 @@ final class RecordCheck {
     }
 
     private String find(final ArbiterRecord record) {
-        for (final SiteStream stream : site.streams()) {
+        for (final SiteStream stream : streams.all()) {
             final Row row = record.rows().get(stream.name);
             if (stream.seat() != null && stream.seat().lacksRowOfPeer()) {
                 return "it lacks the record that another site has seen. Give all sites the same --arbiter."

@@ -45,7 +45,7 @@ public record Repairs<E extends Exception>(Path directory, FrameKernels kernels,
     /** Requests each frame from the running link in turn. Returns false if there is none. */
     private boolean request(final List<Long> damaged) throws IOException, E {
         try (JournalControl control = JournalControl.open(directory)) {
-            if (!control.isWritable() || !(isConnected(control) || SiteLocks.isHeld(directory, SiteLocks.RUN))) {
+            if (!control.isWritable() || !(isConnected(control) || ServiceLock.isHeld(directory))) {
                 return false;
             }
             log.accept("waiting while the link repairs the journal from frame " + damaged.getFirst() + " on");

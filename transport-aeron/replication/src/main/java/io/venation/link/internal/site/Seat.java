@@ -41,9 +41,9 @@ final class Seat {
     /** An original that was heard within this time can hand over. */
     private static final long HEARD_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
-    private final SiteStream stream;
+    private final StreamContext stream;
     private final JournalControl control;
-    private final Arbitration.Settings settings;
+    private final ArbiterSettings settings;
     private final MemberWatch watch;
 
     /** The end of the frames, and the ticket of the shared positions, that can have been acknowledged without a site. */
@@ -73,7 +73,7 @@ final class Seat {
     /** When this site has last led the stream as recorded, or has heard a site that does. */
     private long servedNs;
 
-    Seat(final SiteStream stream, final Arbitration.Settings settings, final long nowNs) {
+    Seat(final StreamContext stream, final ArbiterSettings settings, final long nowNs) {
         this.stream = stream;
         this.settings = settings;
         control = stream.served.control;
@@ -196,7 +196,7 @@ final class Seat {
 
     private boolean isFollowedBySet() {
         final List<Long> following = new ArrayList<>();
-        for (final SiteStreams.Link link : stream.site.links) {
+        for (final Link link : stream.site.links) {
             final Report report = stream.reportOf(link);
             final Report.Journal other = report == null ? null : report.journal();
             if (other != null
@@ -247,7 +247,7 @@ final class Seat {
 
     private long originalSilentNs(final long nowNs) {
         long silentNs = Long.MAX_VALUE;
-        for (final SiteStreams.Link link : stream.site.links) {
+        for (final Link link : stream.site.links) {
             final Report report = stream.reportOf(link);
             if (row != null && report != null && report.journal() != null && serves(report)) {
                 silentNs = Math.min(
@@ -263,7 +263,7 @@ final class Seat {
     /** A slow switchover of many streams must not turn into a failover. */
     private boolean serves(final Report report) {
         final Report.Journal journal = report.journal();
-        return (journal.isOriginal() || (journal.grant() != null && stream.isBeingPromoted()))
+        return (journal.isOriginal() || (journal.grant() != null && stream.replica.isCandidate()))
                 && journal.lineage().contains(row.epochId())
                 && report.inquiry().fault().isEmpty();
     }
@@ -301,9 +301,7 @@ final class Seat {
             return;
         }
         final boolean isOwnWrite = answer == RecordClient.Answer.CONFIRMED;
-        if (isNamedOriginal() && !leads() && isNew(row.epochId())) {
-            takeOver();
-        }
+
         final SiteState state = control.state();
         final Members known =
                 members().directory() == tag ? members() : members().unrecorded();
@@ -387,18 +385,17 @@ final class Seat {
         });
     }
 
-    private void takeOver() throws IOException {
-        stream.following.stop();
-        if (FrameJournal.hasWriter(stream.directory)) { // it is about to stop
-            return;
-        }
-        try (FrameJournal journal = stream.openJournal()) {
-            final Members alone = members().unrecorded().withSet(1, List.of());
-            journal.lead(journal.nextEpoch(row.epochId(), StreamEpoch.Cause.TAKE_OVER), state -> state.members = alone);
-        }
+    /** Returns whether the record names this copy as the original of a new epoch. */
+    boolean isElected() {
+        return tag != 0 && isNamedOriginal() && !leads() && isNew(row.epochId());
+    }
+
+    /** Enters that epoch. */
+    void takeOver(final FrameJournal journal) throws IOException {
+        final Members alone = members().unrecorded().withSet(1, List.of());
+        journal.lead(journal.nextEpoch(row.epochId(), StreamEpoch.Cause.TAKE_OVER), state -> state.members = alone);
         stream.log("took the stream over, because the original " + (isSuccessor ? "has stopped" : "was silent")
                 + " and this site was in sync");
-        stream.wake();
     }
 
     /** Begins to await the sites that have nearly caught up. */
@@ -478,7 +475,7 @@ final class Seat {
                                     || (isOwner
                                             && row == null
                                             && members().generation() == 0
-                                            && (isBlank() || stream.hasCreated(streamId()))))
+                                            && (isBlank() || streamId().equals(stream.createdId))))
                             && stream.served.isInPlace()
                     ? isBeginning() && !isForced && !partners.isEmpty() ? forming() : alone()
                     : null; // an older row would let a dropped member take over
@@ -593,7 +590,7 @@ final class Seat {
     }
 
     /** Returns whether a peer cannot take over by any row that has existed so far. Its report is then also recent enough. */
-    private boolean refusesEarlierRows(final SiteStreams.Link link, final Report report) {
+    private boolean refusesEarlierRows(final Link link, final Report report) {
         return !report.inquiry().hasArbiter()
                 || !stream.site.env.trust().mayPromote(link.peer(), stream.name)
                 || (report.inquiry().generation() == generation() && !Generations.isOfRow(generation()));

@@ -5,7 +5,6 @@ import io.venation.frame.internal.PrintableText;
 import io.venation.internal.PrivateFiles;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
-import io.venation.journal.Retention;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.Members;
@@ -15,7 +14,12 @@ import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.link.internal.FileErrors;
+import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.peer.Peer;
+import io.venation.link.internal.request.LocalCall;
+import io.venation.link.internal.request.Order;
+import io.venation.link.internal.request.Reply;
+import io.venation.link.internal.request.Request;
 import io.venation.link.internal.source.SourceStream;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.Report;
@@ -24,55 +28,35 @@ import io.venation.link.internal.wire.SiteFacts;
 import io.venation.link.internal.write.Originals;
 import io.venation.store.StoreException;
 import io.venation.store.internal.StoreFiles;
-import io.venation.store.internal.StoreLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 
-/** One stream of a {@link SiteStreams}: opens or creates its journal, follows the best peer while it is a copy, and makes its report. */
-final class SiteStream implements AutoCloseable {
+/** One stream of a site: opens or creates its journal, follows the best peer while it is a copy, and makes its report. */
+final class SiteStream extends StreamContext implements AutoCloseable {
     private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long IDENTITY_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** A switchover has no original for a shorter time. */
     private static final long NO_ORIGINAL_NS = TimeUnit.SECONDS.toNanos(5);
 
-    @FunctionalInterface
-    interface Step {
-        void run() throws IOException;
-    }
-
-    final SiteStreams site;
-    final String name;
-    final Path directory;
-
-    /** Null without a journal. */
-    SourceStream served;
-
-    final Following following = new Following(this);
-
-    private final Handover handover = new Handover(this);
-    private final Succession succession = new Succession(this);
-
+    private final Following following = new Following(this, this::seat);
+    private final RoleChanges roles = new RoleChanges(this, following, this::recordedEpoch);
+    private final Calls calls = new Calls(this, roles);
     private final ConflictWatch conflicts = new ConflictWatch();
-    private final Set<String> logged = new HashSet<>();
-    /** The orders for which a command waits. */
-    private final Set<Order> orders = EnumSet.noneOf(Order.class);
 
-    private StoreLock lock;
-    private List<Object> lockKeys;
+    /** Null unless this site shows that it runs the stream. */
+    private ServiceLock lock;
 
     /** Null without an arbiter or a journal. */
     private Seat seat;
@@ -80,14 +64,8 @@ final class SiteStream implements AutoCloseable {
     /** When this site has last had a journal, or has begun to run the stream. */
     private long openNs;
 
-    /** Of the stream that this object has created, or null. */
-    private UUID createdId;
-
     private boolean mayHavePlan;
     private Report report;
-
-    /** Tells new reports from old ones. The site puts it into its reports, and its peers repeat it in theirs. */
-    private long question;
 
     private SiteState decided;
     private long dueNs;
@@ -98,42 +76,11 @@ final class SiteStream implements AutoCloseable {
     /** When this site last had a way to an original. */
     private long originalNs;
 
-    SiteStream(final SiteStreams site, final String name, final Path directory) {
-        this.site = site;
-        this.name = name;
-        this.directory = directory;
+    SiteStream(final SiteContext site, final String name, final Path directory) {
+        super(site, name, directory);
         report = Report.of(site.options.name(), Report.Kind.UNKNOWN);
         wake();
         openNs = dueNs;
-    }
-
-    boolean hasCreated(final UUID streamId) {
-        return streamId.equals(createdId);
-    }
-
-    /** Returns null without an open journal. */
-    UUID streamId() {
-        return isOpen() ? served.control.header().streamId() : null;
-    }
-
-    private boolean isOpen() {
-        return served != null && served.loss() == null;
-    }
-
-    boolean isWritable() {
-        return isOpen() && served.control.state().isWritable();
-    }
-
-    boolean isBeingPromoted() {
-        return succession.isActive();
-    }
-
-    boolean isList() {
-        return site.ownership instanceof Together && name.equals(StreamList.NAME);
-    }
-
-    Retention retention() {
-        return isList() ? Retention.ALL : site.options.retention();
     }
 
     Seat seat() {
@@ -145,6 +92,38 @@ final class SiteStream implements AutoCloseable {
         return seat() == null ? nowNs - openNs : seat.unservedNs(nowNs);
     }
 
+    private Optional<UUID> recordedEpoch() {
+        return Optional.ofNullable(seat()).map(Seat::row).map(ArbiterRecord.Row::epochId);
+    }
+
+    /** Enters the epoch that the arbiter has recorded for this site, unless a writer has not stopped yet. */
+    void takeOver() throws IOException {
+        following.stop();
+        if (!FrameJournal.hasWriter(directory)) {
+            try (FrameJournal journal = following.openJournal()) {
+                seat.takeOver(journal);
+            }
+            wake();
+        }
+    }
+
+    /** Opens the journal of an original for this site's own frames. */
+    FrameJournal openJournal() throws IOException {
+        return following.openJournal();
+    }
+
+    /** Begins a promotion that this site asks for itself. */
+    Reply promote(final boolean isForced) {
+        final LocalCall call = new LocalCall(Request.Promote.of(isForced));
+        calls.receive(call);
+        return call.reply();
+    }
+
+    /** Returns whether a promotion waits at this site. */
+    boolean isBeingPromoted() {
+        return roles.hasCalls();
+    }
+
     Report report() {
         return report;
     }
@@ -154,34 +133,12 @@ final class SiteStream implements AutoCloseable {
         dueNs = site.env.clock().nanoTime();
     }
 
-    void log(final String event) {
-        site.options.log().accept(PrintableText.of(name) + ": " + event);
-    }
-
-    /** Logs a lasting condition once for each state of the journal. */
-    void logOnce(final String event) {
-        if (logged.add(event)) {
-            log(event);
-        }
-    }
-
-    /** Logs the error of a step, so that one disk stops no other stream. */
-    void attempt(final Step step) {
-        try {
-            step.run();
-        } catch (final IOException e) {
-            logOnce(FileErrors.describe(directory, e));
-        } catch (final UncheckedIOException e) {
-            logOnce(FileErrors.describe(directory, e.getCause()));
-        }
-    }
-
     /** Throws for a mistake of the user. The site outlasts other errors, because its other streams must run. */
     void openAtStart() throws IOException {
         if ((isList() || site.options.directories().isRequired(directory)) && !JournalDirectory.hasJournal(directory)) {
             PrivateFiles.claim(directory, StoreFiles.PLAIN::forceDirectory);
         }
-        if (SiteLocks.isHeld(directory, SiteLocks.RUN)) {
+        if (ServiceLock.isHeld(directory)) {
             throw new StoreException(
                     directory,
                     "has a running `venation link run` already, or an application's site. End that one first");
@@ -191,44 +148,33 @@ final class SiteStream implements AutoCloseable {
 
     /** Does nothing, and allocates nothing, until a report, the state or the time requires a decision. */
     void decide(final long nowNs) {
+        final boolean isCalled = calls.update(nowNs);
         final boolean isChanged = served == null
                 ? following.hasJournal() && report.kind() != Report.Kind.UNKNOWN
                 : served.loss() != null || isChanged(served.control.state());
-        if (!isChanged && nowNs - dueNs < 0 && !following.hasFailed()) {
+        if (!isCalled && !isChanged && nowNs - dueNs < 0 && !following.hasFailed()) {
             return;
         }
         dueNs = nowNs + CHECK_NS;
         try {
-            final boolean hasJournal = open();
-            readOrders();
-            if (hasJournal) {
+            try {
+                open();
+            } finally {
+                calls.accept(nowNs);
+            }
+            if (served != null) {
                 takeRole(nowNs);
             } else if (!claim()) {
                 following.stop();
             } else if (following.link() == null && isCreationWanted() && mayCreate()) {
-                final SegmentHeader header = Originals.newHeader(site.options.segmentFrames());
-                createdId = header.streamId();
-                if (site.options.directories().hasTopics() && !isList() && !StreamSettings.exist(directory)) {
-                    StreamSettings.NONE.plan(directory);
-                }
-                final SiteState state = new SiteState(header, false);
-                state.members = site.arbitration == null ? null : Members.NONE;
-                state.hasPeer = !site.links.isEmpty();
-                FrameJournal.create(directory, state, site.env.kernels(), site.env.epochClock())
-                        .close();
-                log("created the stream, because no peer has it");
-                open();
-                if (site.ownership != null) {
-                    site.ownership.onCreated(this);
-                }
-                checkIdentity(nowNs);
+                create(nowNs);
             } else {
                 following.decide(null, nowNs);
             }
             if (served == null) {
                 publish(allows(Order.CREATE) ? Report.Kind.CREATING : Report.Kind.NOTHING, null, true, "");
             } else {
-                describe(site.arbitration == null ? "" : site.arbitration.fault());
+                describe(site.group.fault());
             }
         } catch (final IOException | UncheckedIOException e) {
             final IOException cause =
@@ -243,20 +189,21 @@ final class SiteStream implements AutoCloseable {
         }
     }
 
-    private void readOrders() throws IOException {
-        for (final Order order : Order.values()) {
-            if ((order == Order.CREATE) != (served == null) || !order.isGiven(directory)) {
-                orders.remove(order);
-            } else if (orders.add(order)) {
-                logged.clear();
-            }
+    private void create(final long nowNs) throws IOException {
+        final SegmentHeader header = Originals.newHeader(site.options.segmentFrames());
+        createdId = header.streamId();
+        if (site.options.directories().hasTopics() && !isList() && !StreamSettings.exist(directory)) {
+            StreamSettings.NONE.plan(directory);
         }
-    }
-
-    boolean allows(final Order order) {
-        return site.options.allows(order)
-                || orders.contains(order)
-                || (site.ownership != null && site.ownership.allows(this, order));
+        final SiteState state = new SiteState(header, false);
+        state.members = site.options.arbitration() == null ? null : Members.NONE;
+        state.hasPeer = !site.links.isEmpty();
+        FrameJournal.create(directory, state, site.env.kernels(), site.env.epochClock())
+                .close();
+        log("created the stream, because no peer has it");
+        open();
+        site.group.onCreated(name);
+        checkIdentity(nowNs);
     }
 
     /** An owner also creates a stream for a peer that wants to. */
@@ -267,22 +214,19 @@ final class SiteStream implements AutoCloseable {
     }
 
     private boolean isCreationWanted() {
-        return site.ownership == null ? allows(Order.CREATE) : site.ownership.mayCreate(name) && isCreationAsked();
+        return site.group.mark() == 0 ? allows(Order.CREATE) : site.group.mayCreate(name) && isCreationAsked();
     }
 
     private boolean yieldsCreation(final Report answer) {
-        return answer != null
-                && answer.kind() == Report.Kind.CREATING
-                && site.ownership != null
-                && site.ownership.precedes(name, answer);
+        return answer != null && answer.kind() == Report.Kind.CREATING && site.group.precedes(name, answer);
     }
 
     private boolean isChanged(final SiteState state) {
         return state.commit != decided.commit || state.isSettled != decided.isSettled;
     }
 
-    /** Returns whether the directory has a journal. Opens it again if its control file was deleted or replaced. */
-    private boolean open() throws IOException {
+    /** Opens the journal if there is one, and again if its control file was deleted or replaced. */
+    private void open() throws IOException {
         if (served != null && (served.loss() != null || (following.hasFailed() && !served.isInPlace()))) {
             log("the control file was deleted or replaced, so the journal is opened again");
             close();
@@ -294,7 +238,7 @@ final class SiteStream implements AutoCloseable {
             mayHavePlan = true;
             final long nowNs = site.env.clock().nanoTime();
             identityNs = nowNs - IDENTITY_NS; // due in this turn, which has read the clock earlier
-            seat = site.arbitration == null ? null : new Seat(this, site.arbitration.settings, nowNs);
+            seat = site.options.arbitration() == null ? null : new Seat(this, site.options.arbitration(), nowNs);
             if (seat != null) {
                 attempt(seat::doubtRole);
             }
@@ -311,7 +255,6 @@ final class SiteStream implements AutoCloseable {
             served.control.update(state -> state.members = seat == null ? null : Members.NONE);
             log(seat == null ? "the stream no longer has an arbiter" : "the stream has an arbiter");
         }
-        return served != null;
     }
 
     private static String role(final SiteState state) {
@@ -322,9 +265,9 @@ final class SiteStream implements AutoCloseable {
     }
 
     private boolean mayCreate() {
-        for (final SiteStreams.Link link : site.links) {
+        for (final Link link : site.links) {
             final Report answer = reportOf(link);
-            final boolean isNew = site.ownership != null && site.ownership.isNew(name);
+            final boolean isNew = site.group.isNew(name);
             if (answer == null ? !isNew : answer.kind() != Report.Kind.NOTHING && !yieldsCreation(answer)) {
                 if (answer == null || answer.kind() != Report.Kind.JOURNAL) {
                     logOnce("--create waits, because " + link.name()
@@ -343,64 +286,29 @@ final class SiteStream implements AutoCloseable {
                 .allMatch(other -> other == null || other.kind() != Report.Kind.JOURNAL);
     }
 
-    /** Asks all peers for a new report. */
-    void ask() {
-        question = UUID.randomUUID().getLeastSignificantBits();
-    }
-
-    /** Returns whether the last report of a connection was made after the last {@link #ask}. */
-    boolean hasAnswered(final ReportExchange from) {
-        final Report report = from.received(name);
-        return report != null
-                && report.kind() != Report.Kind.UNKNOWN
-                && report.inquiry().answered().contains(question);
-    }
-
-    Report reportOf(final SiteStreams.Link link) {
-        final ReportExchange exchange = link.sink().reports();
-        return exchange == null ? null : reportOf(exchange);
-    }
-
-    /** A peer that still has a deleted stream of this name counts as empty. So does one with a foreign stream, for a new copy. */
-    private Report reportOf(final ReportExchange exchange) {
-        final Report other = exchange.received(name);
-        return other != null
-                        && other.journal() != null
-                        && site.ownership != null
-                        && (served == null
-                                ? site.ownership.isForeign(name, other.journal().streamId())
-                                : site.ownership.isDeleted(other.journal().streamId()))
-                ? Report.of(other.site(), Report.Kind.NOTHING)
-                : other;
-    }
-
     private void takeRole(final long nowNs) throws IOException {
         checkIdentity(nowNs);
         final List<Heard> heard = meetPeers();
         if (seat != null) {
             seat.hear(heard);
         }
-        handover.decide(heard, nowNs);
-        succession.decide(heard, nowNs);
+        roles.decide(heard, nowNs);
         final SiteState state = served.control.state();
         conflicts.observe(served, state, site.env.epochClock().time());
         if (!role(state).equals(role(decided))) {
             log(role(state));
-            logged.clear();
-            if (site.ownership != null) {
-                site.ownership.hurry();
-            }
+            logAgain();
+            site.group.onRoleChanged();
             served.control.peers().stream()
                     .filter(peer -> peer.alert() == Alert.NEEDS_REWIND)
                     .forEach(peer -> peer.alert(null));
         }
         decided = state;
-        if (!succession.isFetching()) {
+        if (!replica.isFetching()) {
             following.decide(state, nowNs);
         }
         watchForOriginal(state, heard, nowNs);
-        if (handover.isActive()
-                || succession.isActive()
+        if (replica.isBusy()
                 || (state.role().fence() != null
                         && following.link() == null
                         && !heard.isEmpty()
@@ -418,15 +326,21 @@ final class SiteStream implements AutoCloseable {
      * @return false if the operator has just removed the stream.
      */
     private boolean claim() throws IOException {
-        if (lock == null || lockKeys == null || !lockKeys.equals(SiteLocks.keys(directory))) {
+        if (lock == null || !lock.isInPlace()) {
             CloseHelper.quietClose(lock);
             lock = null;
-            if (site.directories().contains(directory)) {
-                lock = SiteLocks.takeForService(directory);
-                lockKeys = SiteLocks.keys(directory);
+            if (!site.directories().contains(directory)) {
+                return false;
             }
+            lock = new ServiceLock(directory);
         }
-        return lock != null;
+        try {
+            lock.listen(site.options.requests(), calls::receive);
+        } catch (final IOException e) {
+            logOnce("commands cannot reach this stream, because its socket cannot be created: "
+                    + FileErrors.describe(directory, e));
+        }
+        return true;
     }
 
     /** A full disk can refuse the files. An original still hands over then, and a copy reports the error when it follows. */
@@ -479,12 +393,8 @@ final class SiteStream implements AutoCloseable {
         return heard;
     }
 
-    private int arbiterName() {
-        return site.ownership == null ? 0 : site.ownership.mark();
-    }
-
     private void compareArbiters(final Peer peer, final Report other) {
-        if (other.inquiry().arbiter() == arbiterName()) {
+        if (other.inquiry().arbiter() == site.group.mark()) {
             peer.clear(Alert.OTHER_ARBITER);
         } else if (peer.entry().alert() == null && other.journal().lineage().equals(served.control.state().lineage)) {
             peer.alert(Alert.OTHER_ARBITER);
@@ -493,7 +403,7 @@ final class SiteStream implements AutoCloseable {
 
     /** Two copies follow each other only if neither reaches an original. */
     private void watchForOriginal(final SiteState state, final List<Heard> heard, final long nowNs) {
-        final SiteStreams.Link followed = following.link();
+        final Link followed = following.link();
         final Report answer = followed == null ? null : reportOf(followed);
         final String source =
                 answer == null || answer.journal() == null || !answer.journal().isCopy()
@@ -512,12 +422,6 @@ final class SiteStream implements AutoCloseable {
                                         : null);
             }
         }
-    }
-
-    /** Opens the journal for a change of its role. */
-    FrameJournal openJournal() throws IOException {
-        following.stop();
-        return FrameJournal.open(directory, site.env.kernels(), site.env.epochClock(), true);
     }
 
     private void describe(final String fault) {
@@ -554,17 +458,17 @@ final class SiteStream implements AutoCloseable {
                 kind,
                 allows(Order.REWIND),
                 journal,
-                succession.request(),
-                handover.refused(),
-                handover.refusal(),
-                new Report.Inquiry(question, answered, fault, arbiterName(), generation));
+                replica.request(),
+                replica.refused(),
+                replica.refusal(),
+                new Report.Inquiry(question(), answered, fault, site.group.mark(), generation));
         if (!next.equals(report)) {
             report = next;
             site.onChange();
         }
     }
 
-    /** See {@link SiteStreams#catchUp}. */
+    /** Returns a condition: a copy has the frames that its source reports next, or an original has a site with its present frames. */
     BooleanSupplier catchUp() {
         final long written = served == null ? 0 : served.control.written();
         final long startMs = site.env.epochClock().time() + TimeUnit.NANOSECONDS.toMillis(LinkProtocol.BEAT_NS);
@@ -583,9 +487,7 @@ final class SiteStream implements AutoCloseable {
     @Override
     public void close() {
         following.stop();
-        if (site.ownership != null) {
-            site.ownership.onClosed(this);
-        }
+        site.group.onClosed(name);
         if (served != null) {
             openNs = site.env.clock().nanoTime();
             site.source.remove(served);
@@ -593,6 +495,7 @@ final class SiteStream implements AutoCloseable {
         }
         CloseHelper.quietClose(lock);
         lock = null;
+        calls.close();
         following.forget();
     }
 }

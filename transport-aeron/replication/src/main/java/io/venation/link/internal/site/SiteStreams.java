@@ -2,37 +2,29 @@ package io.venation.link.internal.site;
 
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.JournalControl;
-import io.venation.journal.Retention;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.sink.Sink;
 import io.venation.link.internal.source.Source;
 import io.venation.link.internal.wire.Channel;
-import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.Report;
 import io.venation.link.internal.wire.ReportExchange;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /** Serves the journals of a site, keeps a connection to each peer, and lets each stream take its role. One thread. */
 public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable {
     private static final long DECISION_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** The time between two rounds of decisions during a switchover. */
+    private static final long HURRIED_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /** After this time, the connections get a turn. The decisions of many streams can wait for the disk for seconds. */
     private static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -46,71 +38,24 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
     /** A site to which this one connects. The name is for the user. */
     public record Peer(String name, Channel.Dialer dialer) {}
 
-    /**
-     * Contains the settings of a site.
-     *
-     * @param name          identifies it to peers without keys.
-     * @param listens       false if its peers cannot connect to it.
-     * @param segmentFrames of the streams that it creates.
-     * @param arbitration   null without automatic failover.
-     */
-    public record Options(
-            String name,
-            StreamDirectories directories,
-            boolean listens,
-            boolean creates,
-            boolean rewinds,
-            boolean restarts,
-            Retention retention,
-            int segmentFrames,
-            Arbitration.Settings arbitration,
-            Consumer<String> log) {
-        boolean allows(final Order order) {
-            return switch (order) {
-                case CREATE -> creates;
-                case REWIND -> rewinds;
-                case RESTART -> restarts;
-                case DELETE -> false;
-            };
-        }
-    }
-
-    /** The connection to a peer. */
-    record Link(String name, Sink sink) {
-        /** Returns the name that the site has in the status. */
-        String peer() {
-            return Objects.requireNonNullElse(sink.peer(), name);
-        }
-    }
-
-    final Environment env;
-    final Options options;
-    final Source source;
+    private final Environment env;
+    private final SiteOptions options;
+    private final Source source;
+    private final SiteContext site;
+    private final StreamTable streams;
+    private final List<Link> links;
     /** Null without an arbiter. */
-    final Arbitration arbitration;
+    private final Arbitration arbitration;
 
-    /** Null if each stream has its own original. */
-    final Ownership ownership;
+    private final Ownership ownership;
 
-    /** The directory of the {@link StreamList}, or null. */
-    private final Path listDirectory;
+    /** The index of the first stream that this round of decisions has not reached. */
+    private int undecided = Integer.MAX_VALUE;
 
-    final List<Link> links = new ArrayList<>();
-
-    /** The connections that have reported, in both directions. */
-    final Set<ReportExchange> exchanges = new LinkedHashSet<>();
-
-    private final Map<String, SiteStream> streams = new LinkedHashMap<>();
-
-    /** The same streams, and the index of the first one that this round of decisions has not reached. */
-    private List<SiteStream> ordered = List.of();
-
-    private int undecided;
-    private volatile List<String> names = List.of();
     private volatile boolean mayCreateFirstStream;
     private volatile Map<String, String> unconnectedPeers = Map.of();
     private Departure departure = Departure.NONE;
-    private long version;
+
     private long decidedNs;
 
     /** Until then, busy connections come before the decisions. So they have about half of the time. */
@@ -119,7 +64,7 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
     private long ownedNs;
     private long listedNs;
     private int faultCount;
-    private boolean hasNews = true;
+
     private String listingProblem = "";
 
     /**
@@ -127,21 +72,26 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
      *
      * @throws IOException if a required directory contains other files, or another site runs on it.
      */
-    public SiteStreams(final Environment env, final Options options, final List<Peer> peers) throws IOException {
+    public SiteStreams(final Environment env, final SiteOptions options, final List<Peer> peers) throws IOException {
         this.env = env;
         this.options = options;
         resumeNs = env.clock().nanoTime();
         source = new Source(env, this, options.log());
-        arbitration = options.arbitration() == null ? null : new Arbitration(this, options.arbitration());
-        final Path parent = arbitration == null ? options.directories().together() : null;
-        listDirectory = parent == null ? null : parent.resolve(StreamList.NAME);
-        ownership = parent == null ? arbitration : new Together(this);
+        site = new SiteContext(env, options, source);
+        streams = new StreamTable(site);
+        links = site.links;
+        arbitration = options.arbitration() == null ? null : new Arbitration(site, streams, options.arbitration());
+        ownership = arbitration != null
+                ? arbitration
+                : site.hasList() ? new Together(site, streams) : new Ownership.Separate();
+        site.group = ownership;
+        listedNs = resumeNs;
         try {
             for (final Peer peer : peers) {
                 links.add(new Link(peer.name(), new Sink(env, peer.dialer(), this, options.log())));
             }
-            list(env.clock().nanoTime());
-            for (final SiteStream stream : streams.values()) {
+            streams.list();
+            for (final SiteStream stream : streams.all()) {
                 stream.openAtStart();
             }
         } catch (final IOException | RuntimeException e) {
@@ -153,42 +103,6 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
     /** Returns the source, which accepts the connections of the peers. */
     public Source source() {
         return source;
-    }
-
-    /** The list comes last, because its first decision depends on the other streams. */
-    List<Path> directories() throws IOException {
-        final List<Path> streamDirectories = options.directories().list();
-        return listDirectory == null
-                ? streamDirectories
-                : Stream.concat(streamDirectories.stream(), Stream.of(listDirectory))
-                        .toList();
-    }
-
-    /** Opens and closes streams, so that they are the listed ones. */
-    void list(final long nowNs) throws IOException {
-        listedNs = nowNs;
-        faultCount = 0;
-        final List<Path> directories = directories();
-        final List<String> listed =
-                directories.stream().map(LinkProtocol::streamName).toList();
-        if (listed.equals(names)) {
-            return;
-        }
-        if (!listed.isEmpty()) {
-            LinkProtocol.requireStreams(listed);
-        }
-        for (final String name : names) {
-            if (!listed.contains(name)) {
-                streams.remove(name).close();
-            }
-        }
-        for (final Path directory : directories) {
-            streams.computeIfAbsent(LinkProtocol.streamName(directory), name -> new SiteStream(this, name, directory));
-        }
-        names = listed;
-        undecided = undecided < ordered.size() ? Math.min(undecided, streams.size()) : streams.size();
-        ordered = List.copyOf(streams.values());
-        onChange();
     }
 
     /** Runs one turn of the connections to the peers and of the streams. It takes the work that the connections from the peers have just done. */
@@ -214,8 +128,10 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
     }
 
     private void listAgain(final long nowNs) {
+        listedNs = nowNs;
+        faultCount = 0;
         try {
-            list(nowNs);
+            streams.list();
             listingProblem = "";
         } catch (final IOException | IllegalArgumentException e) {
             if (!listingProblem.equals(e.getMessage())) {
@@ -227,29 +143,31 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
 
     private int decide(final long nowNs) {
         if (nowNs - listedNs >= LISTING_NS) {
-            mayCreateFirstStream = links.isEmpty() || (ownership != null && ownership.mayBegin());
+            mayCreateFirstStream = links.isEmpty() || ownership.mayBegin();
             unconnectedPeers = findUnconnectedPeers();
             listAgain(nowNs);
         }
         int work = 0;
-        if (ownership != null && (undecided == ordered.size() || nowNs - ownedNs >= OWNERSHIP_NS)) {
+        final boolean isBetweenRounds = undecided >= streams.all().size();
+        if (isBetweenRounds || nowNs - ownedNs >= OWNERSHIP_NS) {
             work = ownership.doWork(nowNs);
             ownedNs = env.clock().nanoTime();
         }
-        final long before = version;
-        if (undecided == ordered.size() && (hasNews || nowNs - decidedNs >= DECISION_NS)) {
-            hasNews = false;
+        final long before = version();
+        if (isBetweenRounds
+                && (site.takeNews() || nowNs - decidedNs >= (site.isHurried() ? HURRIED_NS : DECISION_NS))) {
+            site.onRound();
             decidedNs = nowNs;
             undecided = 0;
         }
-        for (long stepNs = nowNs; undecided < ordered.size(); ) {
-            ordered.get(undecided++).decide(stepNs);
+        for (long stepNs = nowNs; undecided < streams.all().size(); ) {
+            streams.all().get(undecided++).decide(stepNs);
             stepNs = env.clock().nanoTime();
             if (stepNs - nowNs >= SLICE_NS) {
                 return work + 1;
             }
         }
-        return version == before ? work : work + 1;
+        return version() == before ? work : work + 1;
     }
 
     /**
@@ -275,15 +193,6 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
         return unconnectedPeers;
     }
 
-    Collection<SiteStream> streams() {
-        return streams.values();
-    }
-
-    /** Returns null if this site has no such directory. */
-    SiteStream stream(final String name) {
-        return streams.get(name);
-    }
-
     /** Returns whether further turns before the close can let a member take over at once, and with all frames. */
     public boolean awaitsMembers() {
         return arbitration != null && arbitration.awaitsMembers();
@@ -300,7 +209,7 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
     public CompletableFuture<?> depart() {
         return arbitration == null
                 ? CompletableFuture.completedFuture(null)
-                : departure.announce(arbitration.settings.arbiter());
+                : departure.announce(options.arbitration().arbiter());
     }
 
     /** Returns the event for a peer that is this site. All sites can then have the same list of peers. */
@@ -308,24 +217,14 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
         return "the peer " + peer + " is this site, so it is left out";
     }
 
-    /** Shortens the time until the next decision, because a switchover waits for it. */
-    void hurry() {
-        decidedNs -= DECISION_NS - DECISION_NS / 25;
-    }
-
     /** Gives truncated control files their length back. Returns whether to continue, which it does at most ten times in a second. */
     public boolean restoreControlFiles() throws IOException {
-        for (final SiteStream stream : streams.values()) {
+        for (final SiteStream stream : streams.all()) {
             if (stream.served != null && stream.served.loss() == null) {
                 stream.served.control.checkHints();
             }
         }
         return ++faultCount <= FAULT_LIMIT;
-    }
-
-    /** Lets all connections send the changed reports. */
-    void onChange() {
-        version++;
     }
 
     /**
@@ -335,7 +234,7 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
     public Supplier<Optional<String>> catchUp() {
         listAgain(env.clock().nanoTime());
         final Map<SiteStream, BooleanSupplier> conditions = new LinkedHashMap<>();
-        streams.values().forEach(stream -> conditions.put(stream, stream.catchUp()));
+        streams.all().forEach(stream -> conditions.put(stream, stream.catchUp()));
         return () -> conditions.keySet().stream()
                 .filter(stream -> !conditions.get(stream).getAsBoolean())
                 .findFirst()
@@ -347,12 +246,12 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
 
     @Override
     public List<String> names() {
-        return names;
+        return streams.names();
     }
 
     @Override
     public Report report(final String stream) {
-        return streams.containsKey(stream)
+        return streams.get(stream) != null
                 ? streams.get(stream).report()
                 : Report.of(options.name(), Report.Kind.NOTHING);
     }
@@ -364,32 +263,30 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
 
     @Override
     public long version() {
-        return version;
+        return site.version();
     }
 
     @Override
     public void onReport(final ReportExchange from, final String stream, final Report report) {
-        if (exchanges.add(from)) {
+        if (site.exchanges.add(from)) {
             links.forEach(link -> link.sink().hurry()); // this peer can have just started
         }
-        if (streams.containsKey(stream)) {
+        if (streams.get(stream) != null) {
             streams.get(stream).wake();
-            hasNews = true;
+            site.announce();
         }
     }
 
     @Override
     public void onEnd(final ReportExchange from) {
-        exchanges.remove(from);
+        site.exchanges.remove(from);
     }
 
     /** Ends the connections to the peers, and releases the journals. Close the connections from the peers first. */
     @Override
     public void close() {
         CloseHelper.close(ownership);
-        CloseHelper.quietCloseAll(streams.values());
-        streams.clear();
-        ordered = List.of();
+        streams.close();
         links.forEach(link -> link.sink().close());
         source.close();
     }

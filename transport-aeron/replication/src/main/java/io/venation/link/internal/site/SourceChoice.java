@@ -5,6 +5,7 @@ import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.peer.Peer;
+import io.venation.link.internal.request.Order;
 import io.venation.link.internal.wire.Report;
 import io.venation.link.internal.wire.SiteFacts;
 import java.util.Comparator;
@@ -15,7 +16,9 @@ import java.util.function.Predicate;
 
 /** Chooses the peer from which a site copies a stream, by the last reports. It lives for one decision. */
 final class SourceChoice {
-    private final SiteStream stream;
+    private final StreamContext stream;
+    /** Null without an arbiter or a journal. */
+    private final Seat seat;
 
     /** Null without a journal. */
     private final SiteState state;
@@ -23,8 +26,9 @@ final class SourceChoice {
     /** If this original lacks its last frames: the end of those that it has. Otherwise -1. */
     private final long healedEnd;
 
-    SourceChoice(final SiteStream stream, final SiteState state, final long healedEnd) {
+    SourceChoice(final StreamContext stream, final Seat seat, final SiteState state, final long healedEnd) {
         this.stream = stream;
+        this.seat = seat;
         this.state = state;
         this.healedEnd = healedEnd;
     }
@@ -33,9 +37,9 @@ final class SourceChoice {
      * Returns the best peer, or null. The present one stays unless another has a later epoch, is the original,
      * has won a conflict, or is a copy that alone has new frames.
      */
-    SiteStreams.Link best(final SiteStreams.Link present, final Predicate<SiteStreams.Link> isRefused) {
+    Link best(final Link present, final Predicate<Link> isRefused) {
         final long own = state == null ? 0 : stream.served.control.durable();
-        final Comparator<SiteStreams.Link> rank = Comparator.<SiteStreams.Link, Boolean>comparing(link -> state != null
+        final Comparator<Link> rank = Comparator.<Link, Boolean>comparing(link -> state != null
                         || mayPromote(link)
                         || journalOf(link).lineage().last().number() == 0)
                 .thenComparing(link -> isRecorded(journalOf(link).lineage()))
@@ -59,7 +63,7 @@ final class SourceChoice {
      * A rival is a candidate beside this copy's own original only if that one yields. The rival's epoch can have a lower number. When the
      * own original has yielded, its copies must not stay with each other.
      */
-    private boolean beatsOwnOriginal(final SiteStreams.Link link) {
+    private boolean beatsOwnOriginal(final Link link) {
         if (state == null
                 || !state.role().isCopy()
                 || state.role().fence() != null
@@ -76,24 +80,24 @@ final class SourceChoice {
 
     /** Returns whether the arbiter names an epoch of a lineage that this site lacks. */
     private boolean isRecorded(final Lineage lineage) {
-        return stream.seat() != null && stream.seat().yieldsTo(lineage);
+        return seat != null && seat.yieldsTo(lineage);
     }
 
-    private Report.Journal journalOf(final SiteStreams.Link link) {
+    private Report.Journal journalOf(final Link link) {
         final Report report = stream.reportOf(link);
         return report == null ? null : report.journal();
     }
 
-    private boolean mayPromote(final SiteStreams.Link link) {
+    private boolean mayPromote(final Link link) {
         return stream.site.env.trust().mayPromote(link.peer(), stream.name);
     }
 
-    private Peer peerOf(final SiteStreams.Link link) {
+    private Peer peerOf(final Link link) {
         return stream.served.peers.named(link.peer());
     }
 
     /** Returns false if a peer has answered, and has none of the frames between the end of this journal and a sequence. */
-    boolean mayHaveFramesBefore(final SiteStreams.Link link, final long sequence) {
+    boolean mayHaveFramesBefore(final Link link, final long sequence) {
         final Report report = stream.reportOf(link);
         final Report.Journal peer = journalOf(link);
         if (peer == null) { // the answer to a site without the permission to read has no name
@@ -125,7 +129,7 @@ final class SourceChoice {
                 && (isCandidate(link) ? peer.durable() : end) > stream.served.control.durable();
     }
 
-    boolean isCandidate(final SiteStreams.Link link) {
+    boolean isCandidate(final Link link) {
         final Report.Journal peer = journalOf(link);
         if (peer == null || peer.isFenced()) {
             return false;
@@ -152,13 +156,13 @@ final class SourceChoice {
     }
 
     /** The successor of this site would end a lane at once, because it enters its epoch. */
-    private boolean isAboutToLead(final SiteStreams.Link link) {
+    private boolean isAboutToLead(final Link link) {
         final StreamEpoch grant = state.role().grant();
         return grant != null && grant.id().equals(stream.reportOf(link).request());
     }
 
     /** An empty site cannot compare epochs. So it first hears the peers that may promote, if another one has taken the stream over. */
-    private boolean mayBeDrill(final SiteStreams.Link link, final Report.Journal peer) {
+    private boolean mayBeDrill(final Link link, final Report.Journal peer) {
         final boolean waits = peer.isOriginal()
                 && peer.lineage().last().number() > 0
                 && !mayPromote(link)
@@ -172,9 +176,8 @@ final class SourceChoice {
     }
 
     /** Returns whether the journal may enter the epoch of a peer. */
-    boolean admits(final SiteStreams.Link link, final Lineage lineage, final SiteFacts site, final boolean isOriginal) {
-        if (state.hasAbandoned(lineage.last().id())
-                || (stream.seat() != null && stream.seat().wouldLeave(lineage))) {
+    boolean admits(final Link link, final Lineage lineage, final SiteFacts site, final boolean isOriginal) {
+        if (state.hasAbandoned(lineage.last().id()) || (seat != null && seat.wouldLeave(lineage))) {
             return false;
         }
         if (isRecorded(lineage)) {
@@ -194,9 +197,8 @@ final class SourceChoice {
     }
 
     /** In a conflict, {@code --rewind} names the loser. An original yields only if its rival does not, and a copy only if its original does. */
-    private boolean yieldsTo(final SiteStreams.Link link) {
-        if (!stream.allows(Order.REWIND)
-                || (stream.seat() != null && stream.seat().mustYield())) {
+    private boolean yieldsTo(final Link link) {
+        if (!stream.allows(Order.REWIND) || (seat != null && seat.mustYield())) {
             return false;
         }
         final UUID own =

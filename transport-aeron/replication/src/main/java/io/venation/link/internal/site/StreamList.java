@@ -48,7 +48,7 @@ public final class StreamList implements AutoCloseable {
         final Path list = own.resolveSibling(NAME);
         return !list.equals(own)
                         && JournalSearch.isJournal(list)
-                        && (SiteLocks.isHeld(list, SiteLocks.RUN) || !SiteLocks.isHeld(own, SiteLocks.RUN))
+                        && (ServiceLock.isHeld(list) || !ServiceLock.isHeld(own))
                 ? list
                 : null;
     }

@@ -6,6 +6,8 @@ import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.JournalSearch;
+import io.venation.link.internal.request.Order;
+import io.venation.link.internal.request.Reply;
 import io.venation.link.internal.wire.Report;
 import io.venation.link.internal.wire.ReportExchange;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -20,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 
 /**
- * Keeps the streams together without an arbiter. The owner is the original of the {@link StreamList}, and each {@link Promotion} moves that
+ * Keeps the streams together without an arbiter. The owner is the original of the {@link StreamList}, and each promotion moves that
  * stream first. A creation or deletion acts when its entry is acknowledged, so an original that was replaced changes nothing. One thread.
  */
 final class Together implements Ownership {
@@ -29,7 +32,8 @@ final class Together implements Ownership {
 
     private static final long TURN_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final SiteStreams site;
+    private final SiteContext site;
+    private final StreamTable streams;
     private final Catalog catalog;
     private final Gathering gathering = new Gathering();
 
@@ -41,9 +45,10 @@ final class Together implements Ownership {
 
     private long turnNs;
 
-    Together(final SiteStreams site) {
+    Together(final SiteContext site, final StreamTable streams) {
         this.site = site;
-        catalog = new Catalog(site);
+        this.streams = streams;
+        catalog = new Catalog(site, streams);
         turnNs = site.env.clock().nanoTime() - TURN_NS;
     }
 
@@ -53,14 +58,32 @@ final class Together implements Ownership {
     }
 
     private boolean isOwner() {
-        return list != null && site.stream(StreamList.NAME).isWritable();
+        return list != null && streams.get(StreamList.NAME).isWritable();
     }
 
-    /** Returns whether a site keeps its streams together, and only its peers have the list. */
-    static boolean lacksList(final SiteStreams site) {
-        final SiteStream own = site.ownership instanceof Together ? site.stream(StreamList.NAME) : null;
-        return own != null
-                && own.streamId() == null
+    @Override
+    public boolean isList(final String name) {
+        return name.equals(StreamList.NAME);
+    }
+
+    @Override
+    public Optional<Reply> promoteList(final boolean isForced) {
+        final SiteStream own = streams.get(StreamList.NAME);
+        return own.isOpen() ? Optional.of(own.promote(isForced)) : Optional.empty();
+    }
+
+    @Override
+    public void onAlone() throws IOException {
+        final SiteStream own = streams.get(StreamList.NAME);
+        if (own.isWritable()) {
+            OneDisk.begin(own.directory, own.served.control);
+        }
+    }
+
+    @Override
+    public boolean lacksList() {
+        final SiteStream own = streams.get(StreamList.NAME);
+        return own.streamId() == null
                 && site.links.stream()
                         .map(own::reportOf)
                         .anyMatch(report -> report != null && report.journal() != null);
@@ -68,11 +91,11 @@ final class Together implements Ownership {
 
     /** The list begins at a site that has the original of a stream, or wants to create one. */
     @Override
-    public boolean allows(final SiteStream stream, final Order order) {
-        return stream.isList()
-                && ((order == Order.REWIND && !hasRival(stream))
+    public boolean allows(final String name, final Order order) {
+        return isList(name)
+                && ((order == Order.REWIND && !hasRival(streams.get(name)))
                         || (order == Order.CREATE
-                                && site.streams().stream()
+                                && streams.all().stream()
                                         .anyMatch(other ->
                                                 !other.isList() && (other.isWritable() || other.allows(order)))));
     }
@@ -99,7 +122,7 @@ final class Together implements Ownership {
 
     @Override
     public boolean mayBegin() {
-        final SiteStream own = site.stream(StreamList.NAME);
+        final SiteStream own = streams.get(StreamList.NAME);
         return isOwner()
                 || (own.streamId() == null
                         && site.links.stream()
@@ -114,10 +137,11 @@ final class Together implements Ownership {
 
     /** The operator has let this site continue alone, so the writers of a new stream must not wait either. */
     @Override
-    public void onCreated(final SiteStream stream) throws IOException {
+    public void onCreated(final String name) throws IOException {
+        final SiteStream stream = streams.get(name);
         added.remove(stream.name);
         if (!stream.isList()
-                && Watermark.isAlone(site.stream(StreamList.NAME).served.control.state())) {
+                && Watermark.isAlone(streams.get(StreamList.NAME).served.control.state())) {
             stream.served.control.update(state -> state.watermark = Watermark.ALL);
         }
     }
@@ -126,7 +150,7 @@ final class Together implements Ownership {
     @Override
     public boolean precedes(final String name, final Report peer) {
         return name.equals(StreamList.NAME)
-                ? site.stream(name).allows(Order.CREATE) && site.options.name().compareTo(peer.site()) < 0
+                ? streams.get(name).allows(Order.CREATE) && site.options.name().compareTo(peer.site()) < 0
                 : isOwner();
     }
 
@@ -136,7 +160,7 @@ final class Together implements Ownership {
     }
 
     @Override
-    public void hurry() {
+    public void onRoleChanged() {
         turnNs -= TURN_NS;
     }
 
@@ -146,13 +170,13 @@ final class Together implements Ownership {
             return 0;
         }
         turnNs = nowNs;
-        final SiteStream own = site.stream(StreamList.NAME);
+        final SiteStream own = streams.get(StreamList.NAME);
         if (own.streamId() != null) {
             own.attempt(() -> follow(own, nowNs));
         }
         added.removeIf(name ->
-                !isOwner() || site.stream(name) == null || site.stream(name).streamId() != null);
-        for (final SiteStream stream : site.streams()) {
+                !isOwner() || streams.get(name) == null || streams.get(name).streamId() != null);
+        for (final SiteStream stream : streams.all()) {
             stream.attempt(() -> gathering.pull(stream, stream.isWritable(), isWanted(stream), nowNs));
         }
         return 0;
@@ -179,7 +203,7 @@ final class Together implements Ownership {
     private void append(final SiteStream own) throws IOException {
         final List<String> entries = new ArrayList<>();
         final Set<String> wanted = new HashSet<>();
-        for (final SiteStream stream : site.streams()) {
+        for (final SiteStream stream : streams.all()) {
             final UUID streamId = stream.streamId();
             if (stream.isList() || (streamId != null && isDeleted(streamId))) {
                 continue;
@@ -205,7 +229,7 @@ final class Together implements Ownership {
         final Set<String> names = new TreeSet<>();
         for (final ReportExchange exchange : site.exchanges) {
             exchange.received().forEach((name, report) -> {
-                if (site.stream(name) == null
+                if (streams.get(name) == null
                         && !list.names().contains(name)
                         && isPartner(report)
                         && !isDeleted(report.journal().streamId())
@@ -236,9 +260,9 @@ final class Together implements Ownership {
     }
 
     @Override
-    public void onClosed(final SiteStream stream) {
-        gathering.stop(stream);
-        if (stream.isList()) {
+    public void onClosed(final String name) {
+        gathering.stop(name);
+        if (isList(name)) {
             CloseHelper.quietClose(list);
             list = null;
         }

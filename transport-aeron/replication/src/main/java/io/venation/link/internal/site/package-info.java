@@ -1,14 +1,15 @@
 /**
- * Runs all streams of one site in their present roles, and moves an original to another site.
+ * Runs all streams of one site in their present roles. It collects the facts for the decisions in {@code replica}, and carries them out. Each
+ * class uses only those below it:
  *
  * <pre>
- *   copy                                              original
- *   catches up, then reports a request        ─────►  stops its writer
- *                                                     becomes a copy, and grants an epoch at its last frame
- *   has all frames: enters that epoch         ◄─────  reports the grant
- *   reports the new epoch                     ─────►  follows
+ *   SiteStreams                                    the turns of the site's thread
+ *   Arbitration, Together                          move, create and delete the streams of a group
+ *   StreamTable, SiteStream                        open the streams, and make their reports
+ *   RoleChanges, Calls, Following, Seat            the parts of one stream
+ *   StreamContext, SiteContext, Group              what those parts know
  * </pre>
  *
- * <p>Each step is durable before it is reported. Only the grant makes a new original, and it ends the old one in the same write.
+ * <p>{@code Promotion}, {@code OrderWait} and {@code Deletion} run in the process of a command.
  */
 package io.venation.link.internal.site;

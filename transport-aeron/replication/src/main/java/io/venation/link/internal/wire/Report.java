@@ -47,6 +47,9 @@ public record Report(
      * @param generation the highest of the stream's row that it has stored; 0 without an arbiter.
      */
     public record Inquiry(long question, List<Long> answered, String fault, int arbiter, long generation) {
+        /** Begins each fault that is not the error of a decision. */
+        public static final String OBSTACLE = "cannot continue, because ";
+
         private static final int FAULT_LIMIT = 200;
         static final Inquiry NONE = new Inquiry(0, List.of(), "", 0, 0);
 

@@ -1,7 +1,6 @@
 package io.venation.link.internal.site;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.journal.internal.Members;
@@ -25,10 +24,10 @@ final class OneDiskTest {
 
     @Test
     void shouldRefuseOnlyWhatHasNoEffect() {
-        assertTrue(OneDisk.refusal(original(1, 2, "")).contains("--min-in-sync 1"));
-        assertNull(OneDisk.refusal(original(1, 2, "Connection refused")));
-        assertNull(OneDisk.refusal(original(0, 2, "")));
-        assertNull(OneDisk.refusal(original(2, 1, "")));
+        assertTrue(OneDisk.refusal(original(1, 2, "")).orElseThrow().contains("--min-in-sync 1"));
+        assertTrue(OneDisk.refusal(original(1, 2, "Connection refused")).isEmpty());
+        assertTrue(OneDisk.refusal(original(0, 2, "")).isEmpty());
+        assertTrue(OneDisk.refusal(original(2, 1, "")).isEmpty());
     }
 
     @Test

@@ -28,6 +28,7 @@ final class Host {
     final SimulatedDisk disk;
 
     final Holdings holdings;
+    final MemorySockets sockets = new MemorySockets();
 
     /** Its option {@code --name}, and with keys the name under which all sites trust it. */
     String name;

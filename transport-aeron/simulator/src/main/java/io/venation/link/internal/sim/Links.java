@@ -1,6 +1,6 @@
 package io.venation.link.internal.sim;
 
-import io.venation.link.internal.site.Order;
+import io.venation.link.internal.request.Order;
 import io.venation.link.internal.site.Retirement;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.venation.link.internal.sim;
 
-import io.venation.link.internal.site.Order;
+import io.venation.link.internal.request.Order;
 import io.venation.link.internal.site.OrderWait;
 import java.io.IOException;
 
@@ -17,7 +17,7 @@ final class OrderProgram extends Program {
 
     @Override
     void open() throws IOException {
-        wait = own(new OrderWait(directory, order, env.clock()));
+        wait = own(new OrderWait(directory, order, caller()));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.venation.link.internal.Trust;
 import io.venation.link.internal.Turns;
 import io.venation.link.internal.Worker;
 import io.venation.link.internal.sim.disk.Mount;
+import io.venation.link.internal.site.Caller;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -119,6 +120,10 @@ abstract class Program implements Trust, Turns {
         if (isBetweenTurns && !mount.isKilled() && world.chance(50)) {
             final boolean _ = step.getAsBoolean(); // the next turn comes without a signal
         }
+    }
+
+    final Caller caller() {
+        return new Caller(host.sockets.of(mount), env.clock(), env.epochClock());
     }
 
     /** Runs what another thread of the process does between two turns. */

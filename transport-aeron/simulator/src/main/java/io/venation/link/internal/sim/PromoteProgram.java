@@ -1,6 +1,8 @@
 package io.venation.link.internal.sim;
 
 import io.venation.journal.internal.StreamEpoch;
+import io.venation.link.internal.request.Answer;
+import io.venation.link.internal.request.Request;
 import io.venation.link.internal.site.Promotion;
 import io.venation.link.internal.site.StreamList;
 import io.venation.store.StoreException;
@@ -62,12 +64,12 @@ final class PromoteProgram extends Program {
 
     @Override
     void open() throws IOException {
-        promotion = own(new Promotion(directory, isForced, world.kernels, env.epochClock()));
+        promotion = own(new Promotion(directory, Request.Promote.of(isForced), caller()));
     }
 
     @Override
     int turn() throws IOException {
-        final Promotion.Result result;
+        final Answer.Promoted result;
         try {
             result = promotion.poll();
         } catch (final StoreException e) {
@@ -104,7 +106,7 @@ final class PromoteProgram extends Program {
         }
     }
 
-    private void checkLoss(final Promotion.Result result) {
+    private void checkLoss(final Answer.Promoted result) {
         final String output = result.missing() + " " + result.warnings();
         world.trace(this + ": " + output);
         if (result.missing().isEmpty() && world.siteAudit.knowsLoss(host, parent)) {

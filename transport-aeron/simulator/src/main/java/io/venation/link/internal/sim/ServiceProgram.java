@@ -1,6 +1,7 @@
 package io.venation.link.internal.sim;
 
 import io.venation.internal.PrivateFiles;
+import io.venation.link.internal.site.SiteOptions;
 import io.venation.link.internal.site.SiteStreams;
 import io.venation.link.internal.site.StreamDirectories;
 import io.venation.link.internal.source.SourceStream;
@@ -37,9 +38,10 @@ final class ServiceProgram extends Program {
         });
         site = own(new SiteStreams(
                 env,
-                new SiteStreams.Options(
+                new SiteOptions(
                         host.name,
                         new AllIn(),
+                        caller().requests(),
                         listens,
                         host.creates,
                         rewinds,

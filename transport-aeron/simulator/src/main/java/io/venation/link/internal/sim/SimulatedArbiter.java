@@ -4,7 +4,7 @@ import io.venation.journal.internal.SiteState;
 import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
-import io.venation.link.internal.site.Arbitration;
+import io.venation.link.internal.site.ArbiterSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ final class SimulatedArbiter {
         faultMs = world.soon(4_000);
     }
 
-    Arbitration.Settings settingsFor(final Program program) {
+    ArbiterSettings settingsFor(final Program program) {
         final Server own = formerServers.getOrDefault(program.host, server);
         final Arbiter client = new Arbiter() {
             @Override
@@ -92,7 +92,7 @@ final class SimulatedArbiter {
                 return send(program, request);
             }
         };
-        return new Arbitration.Settings(client, 1, minimum, TimeUnit.SECONDS.toNanos(2));
+        return new ArbiterSettings(client, 1, minimum, TimeUnit.SECONDS.toNanos(2));
     }
 
     private boolean changesSet(final byte[] next) {

@@ -126,14 +126,14 @@ final class SiteAudit {
     /** A new command repeats the request of the last one. */
     void onPromotion(final Host host) {
         if (host.holdings.state.request != null) {
-            refusals.remove(host.holdings.state.request.id());
+            refusals.remove(host.holdings.state.request);
         }
     }
 
     /** Notes a refusal after which the operator expects that the original stays. */
     void onFinalRefusal(final Host host, final String refusal) {
         if (host.holdings.state.request != null) {
-            refusals.put(host.holdings.state.request.id(), refusal);
+            refusals.put(host.holdings.state.request, refusal);
             world.hosts.forEach(this::checkGrant);
         }
     }

@@ -1,7 +1,8 @@
 package io.venation.link.internal.sim;
 
+import io.venation.link.internal.request.Order;
+import io.venation.link.internal.request.Request;
 import io.venation.link.internal.site.Deletion;
-import io.venation.link.internal.site.Order;
 import io.venation.link.internal.site.OrderWait;
 import io.venation.link.internal.site.Promotion;
 import java.io.IOException;
@@ -26,7 +27,7 @@ abstract class StreamProgram extends Program {
 
         @Override
         void open() throws IOException {
-            wait = own(new OrderWait(stream, Order.CREATE, env.clock()));
+            wait = own(new OrderWait(stream, Order.CREATE, caller()));
         }
 
         @Override
@@ -52,7 +53,7 @@ abstract class StreamProgram extends Program {
         @Override
         void open() throws IOException {
             deletion = new Deletion(stream, env.clock());
-            wait = deletion.needsOrder() ? own(new OrderWait(stream, Order.DELETE, env.clock())) : null;
+            wait = deletion.needsOrder() ? own(new OrderWait(stream, Order.DELETE, caller())) : null;
             streamId = world.secondStream.onDeletionAsked(host, wait != null);
         }
 
@@ -83,7 +84,7 @@ abstract class StreamProgram extends Program {
 
         @Override
         void open() throws IOException {
-            promotion = own(new Promotion(stream, isForced, world.kernels, env.epochClock()));
+            promotion = own(new Promotion(stream, Request.Promote.of(isForced), caller()));
         }
 
         @Override

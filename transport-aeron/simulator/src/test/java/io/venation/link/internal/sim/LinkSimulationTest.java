@@ -398,7 +398,7 @@ final class LinkSimulationTest {
     @Tag("slow")
     void shouldFindRefusalThatHidesTheSwitchover() throws ReflectiveOperationException {
         new PlantedBug(
-                        "io.venation.link.internal.site.Succession",
+                        "io.venation.link.internal.replica.Attempt",
                         "whereabouts(",
                         code -> code.loadConstant("").areturn())
                 .assertFound(923, "has stepped down");

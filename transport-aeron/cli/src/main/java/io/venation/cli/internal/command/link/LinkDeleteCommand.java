@@ -8,8 +8,9 @@ import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.text.Json;
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.SavedTail;
+import io.venation.link.internal.request.Order;
+import io.venation.link.internal.site.Caller;
 import io.venation.link.internal.site.Deletion;
-import io.venation.link.internal.site.Order;
 import io.venation.link.internal.site.OrderWait;
 import io.venation.link.internal.wire.LinkProtocol;
 import java.io.IOException;
@@ -47,8 +48,7 @@ public final class LinkDeleteCommand extends StorageCommand {
             throw new CommandFailure("nothing was deleted. To delete the stream without a question: add --yes");
         }
         Signals.defer();
-        try (OrderWait order =
-                reachesAllSites ? new OrderWait(directory, Order.DELETE, SystemNanoClock.INSTANCE) : null) {
+        try (OrderWait order = reachesAllSites ? new OrderWait(directory, Order.DELETE, Caller.SYSTEM) : null) {
             while (order != null && order.poll() == null) {
                 pause();
             }

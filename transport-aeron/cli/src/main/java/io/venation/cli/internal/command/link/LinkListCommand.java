@@ -12,7 +12,7 @@ import io.venation.link.SiteStatus;
 import io.venation.link.StreamStatus;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.JournalSearch;
-import io.venation.link.internal.site.SiteLocks;
+import io.venation.link.internal.site.ServiceLock;
 import io.venation.link.internal.site.StreamList;
 import io.venation.link.internal.wire.LinkProtocol;
 import java.io.IOException;
@@ -129,7 +129,7 @@ public final class LinkListCommand extends StorageCommand {
     private static Row read(final Path directory) {
         final String name = LinkProtocol.streamName(directory);
         try {
-            final boolean isRunning = SiteLocks.isHeld(directory, SiteLocks.RUN);
+            final boolean isRunning = ServiceLock.isHeld(directory);
             if (!JournalDirectory.hasJournal(directory)) {
                 return new Row(name, isRunning, null, null);
             }

@@ -7,20 +7,20 @@ import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Json;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.JournalSearch;
+import io.venation.link.internal.request.Answer;
+import io.venation.link.internal.request.Request;
+import io.venation.link.internal.site.Caller;
 import io.venation.link.internal.site.Promotion;
 import io.venation.link.internal.wire.LinkProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.SystemEpochClock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -71,22 +71,16 @@ public final class LinkPromoteCommand extends StorageCommand {
         final Map<Path, Promotion> promotions = new LinkedHashMap<>();
         try {
             for (final Path journal : journals) {
-                promotions.put(journal, new Promotion(journal, isForced, kernels(), SystemEpochClock.INSTANCE));
-                if (isAlone) {
-                    promotions.get(journal).requireMayBeAlone();
-                }
+                promotions.put(
+                        journal, new Promotion(journal, new Request.Promote(isForced, isAlone, true), Caller.SYSTEM));
             }
-            final Map<Path, Promotion.Result> results = await(promotions);
-            if (isAlone) {
-                final Set<String> warnings = new LinkedHashSet<>();
-                for (final Promotion promotion : promotions.values()) {
-                    warnings.add(promotion.continueAlone());
-                }
-                warnings.forEach(warning -> console().error("warning: " + warning));
-            }
-            final long startNs = System.nanoTime();
-            promotions.forEach(
-                    (journal, promotion) -> print(journal, awaitFollower(promotion, results.get(journal), startNs)));
+            final Map<Path, Answer.Promoted> results = await(promotions);
+            results.values().stream()
+                    .map(Answer.Promoted::aloneWarning)
+                    .filter(warning -> !warning.isEmpty())
+                    .distinct()
+                    .forEach(warning -> console().error("warning: " + warning));
+            promotions.keySet().forEach(journal -> print(journal, results.get(journal)));
         } finally {
             CloseHelper.quietCloseAll(promotions.values());
         }
@@ -94,11 +88,11 @@ public final class LinkPromoteCommand extends StorageCommand {
     }
 
     /** The promotions run side by side, so that the streams are at different sites only for a short time. */
-    private Map<Path, Promotion.Result> await(final Map<Path, Promotion> promotions) throws IOException {
-        final Map<Path, Promotion.Result> results = new HashMap<>();
+    private Map<Path, Answer.Promoted> await(final Map<Path, Promotion> promotions) throws IOException {
+        final Map<Path, Answer.Promoted> results = new HashMap<>();
         for (long noteNs = System.nanoTime(); ; ) {
             for (final Path journal : List.copyOf(promotions.keySet())) {
-                final Promotion.Result result = results.containsKey(journal) ? null : poll(journal, promotions);
+                final Answer.Promoted result = results.containsKey(journal) ? null : poll(journal, promotions);
                 if (result != null) {
                     results.put(journal, result);
                 }
@@ -120,7 +114,7 @@ public final class LinkPromoteCommand extends StorageCommand {
     }
 
     /** A site that has just returned deletes the streams that the others have deleted meanwhile. Their promotions end here. */
-    private Promotion.Result poll(final Path journal, final Map<Path, Promotion> promotions) throws IOException {
+    private Answer.Promoted poll(final Path journal, final Map<Path, Promotion> promotions) throws IOException {
         try {
             return promotions.get(journal).poll();
         } catch (final IOException e) {
@@ -133,16 +127,7 @@ public final class LinkPromoteCommand extends StorageCommand {
         }
     }
 
-    private static Promotion.Result awaitFollower(
-            final Promotion promotion, final Promotion.Result result, final long startNs) {
-        Promotion.Result checked;
-        do {
-            checked = promotion.pollFollower(result, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
-        } while (checked == null && Signals.pause(POLL_NS));
-        return checked == null ? result : checked;
-    }
-
-    private void print(final Path journal, final Promotion.Result result) {
+    private void print(final Path journal, final Answer.Promoted result) {
         final String name = LinkProtocol.streamName(journal);
         final String prefix = journal.equals(directory) ? "" : name + ": ";
         final boolean wasForced = result.isChanged() && result.epoch().cause() == StreamEpoch.Cause.TAKE_OVER;

@@ -24,10 +24,9 @@ import io.venation.link.LinkMetrics;
 import io.venation.link.SiteStatus;
 import io.venation.link.StreamStatus;
 import io.venation.link.internal.JournalSearch;
-import io.venation.link.internal.site.SiteLocks;
+import io.venation.link.internal.site.ServiceLock;
 import io.venation.metrics.Samples;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -121,9 +120,7 @@ public final class LinkStatusCommand extends StorageCommand {
         printLosses(status);
         printNotes(GapNote.list(directory, control));
         printSites(status, control.content() == StreamContent.MESSAGES, nowMs);
-        if (!status.sites().isEmpty()
-                && Files.exists(directory.resolve(SiteLocks.RUN))
-                && !SiteLocks.isHeld(directory, SiteLocks.RUN)) {
+        if (!status.sites().isEmpty() && ServiceLock.isReleased(directory)) {
             console().line("no `venation link run` serves this directory now, so the states of the sites can be old");
         }
         printConsumers(control, nowMs);

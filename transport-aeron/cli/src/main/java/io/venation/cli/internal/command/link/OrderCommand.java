@@ -6,7 +6,8 @@ import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Json;
 import io.venation.link.internal.JournalSearch;
-import io.venation.link.internal.site.Order;
+import io.venation.link.internal.request.Order;
+import io.venation.link.internal.site.Caller;
 import io.venation.link.internal.site.OrderWait;
 import io.venation.link.internal.wire.LinkProtocol;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.SystemNanoClock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -40,7 +40,7 @@ public abstract class OrderCommand extends StorageCommand {
                     spec().commandLine(), name + ": --all-in leaves such a directory out. Choose another name");
         }
         Signals.defer();
-        try (OrderWait wait = new OrderWait(directory, order, SystemNanoClock.INSTANCE)) {
+        try (OrderWait wait = new OrderWait(directory, order, Caller.SYSTEM)) {
             String outcome = wait.poll();
             for (; outcome == null; outcome = wait.poll()) {
                 if (!Signals.pause(POLL_NS)) {

@@ -8,10 +8,9 @@ import io.venation.link.Acknowledgement;
 import io.venation.link.SiteStatus;
 import io.venation.link.StreamStatus;
 import io.venation.link.internal.site.OneDisk;
-import io.venation.link.internal.site.SiteLocks;
+import io.venation.link.internal.site.ServiceLock;
 import io.venation.link.internal.write.Originals;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -90,7 +89,7 @@ final class StallReporter implements AutoCloseable {
         if (++waitingChecks < PATIENT_CHECKS) {
             return;
         }
-        if (Files.exists(directory.resolve(SiteLocks.RUN)) && !SiteLocks.isHeld(directory, SiteLocks.RUN)) {
+        if (ServiceLock.isReleased(directory)) {
             report("waiting, because no `venation link run` serves " + directory
                     + ". Start it. Another site can have taken the stream over meanwhile");
             return; // the states of the sites are old
@@ -103,7 +102,7 @@ final class StallReporter implements AutoCloseable {
                             + directory);
         } else if (sites.stream().allMatch(site -> site.connection().state() == SiteStatus.State.UNREACHABLE)) {
             report("waiting, because no site is connected. "
-                    + (SiteLocks.isHeld(directory, SiteLocks.RUN)
+                    + (ServiceLock.isHeld(directory)
                             ? "Check the other sites and the network"
                             : "Check that `venation link run` or `venation link source` runs on " + directory
                                     + ", and that the other sites run"));

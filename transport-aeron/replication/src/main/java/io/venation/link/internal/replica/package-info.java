@@ -1,0 +1,16 @@
+/**
+ * Decides on the promotions of one stream at one site, without I/O or a clock. The site tells {@link
+ * io.venation.link.internal.replica.Replica} each {@link io.venation.link.internal.replica.Event}, and carries out the {@link
+ * io.venation.link.internal.replica.Effect}s that it returns.
+ *
+ * <pre>
+ *   copy: Candidacy                                   original: Handover
+ *   catches up, then reports a request        ─────►  stops its writer
+ *                                                     becomes a copy, and grants an epoch at its last frame
+ *   has all frames: enters that epoch         ◄─────  reports the grant
+ *   reports the new epoch                     ─────►  follows
+ * </pre>
+ *
+ * <p>Each step is durable before it is reported. Only the grant makes a new original, and it ends the old one in the same write.
+ */
+package io.venation.link.internal.replica;

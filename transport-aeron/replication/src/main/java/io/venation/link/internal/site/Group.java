@@ -1,0 +1,83 @@
+package io.venation.link.internal.site;
+
+import io.venation.link.internal.request.Order;
+import io.venation.link.internal.request.Reply;
+import io.venation.link.internal.wire.Report;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Answers the questions of a stream about the streams with which it moves. One site, the <i>owner</i>, leads all of them, and alone creates
+ * and deletes streams. The defaults describe a stream that moves alone. One thread.
+ */
+interface Group {
+    /** Returns the value that the reports of all sites must have in common. It is 0 only if each stream moves alone. */
+    default int mark() {
+        return 0;
+    }
+
+    /** Returns whether a stream is the {@link StreamList}. */
+    default boolean isList(final String name) {
+        return false;
+    }
+
+    /** Returns whether only the peers have that list. */
+    default boolean lacksList() {
+        return false;
+    }
+
+    /** Begins to move that list to this site, which a promotion of another stream does first. Returns nothing without one. */
+    default Optional<Reply> promoteList(final boolean isForced) {
+        return Optional.empty();
+    }
+
+    /** Returns why the copies should take over although they hear this site, or an empty text. */
+    default String fault() {
+        return "";
+    }
+
+    /** Returns whether a stream may take a step without an order of the operator. */
+    default boolean allows(final String name, final Order order) {
+        return false;
+    }
+
+    /** Returns whether this site may create a stream that no peer has. */
+    default boolean mayCreate(final String name) {
+        return true;
+    }
+
+    /** Returns whether no site can have a stream, so that its creation need not wait for a silent peer. */
+    default boolean isNew(final String name) {
+        return false;
+    }
+
+    /** Returns whether this site comes before a peer that wants to create a stream. */
+    default boolean precedes(final String name, final Report peer) {
+        return false;
+    }
+
+    default boolean isDeleted(final UUID streamId) {
+        return false;
+    }
+
+    /** Returns whether a stream is deleted, or its name belongs to another one. */
+    default boolean isForeign(final String name, final UUID streamId) {
+        return isDeleted(streamId);
+    }
+
+    /** Returns whether a stream is empty, and was created by a site that no longer was the owner. */
+    default boolean isVoid(final String name) {
+        return false;
+    }
+
+    /** Notes that this site has created a stream, and has opened it. */
+    default void onCreated(final String name) throws IOException {}
+
+    /** Notes that the operator lets a stream continue on one disk. */
+    default void onAlone() throws IOException {}
+
+    default void onRoleChanged() {}
+
+    default void onClosed(final String name) {}
+}

@@ -1,0 +1,84 @@
+package io.venation.link.internal.site;
+
+import io.venation.hashing.FrameKernels;
+import io.venation.hashing.Kernels;
+import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
+import io.venation.journal.internal.StreamEpoch;
+import io.venation.link.internal.request.Answer;
+import io.venation.link.internal.request.Request;
+import io.venation.store.StoreException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.agrona.concurrent.EpochClock;
+
+/** Answers a promotion for a journal that no site runs. It refuses a switchover, which needs the peers. */
+final class StoppedSite implements AutoCloseable {
+    private final Path directory;
+    private final Request.Promote request;
+    private final EpochClock clock;
+    private final FrameKernels kernels = Kernels.select();
+    private final JournalControl control;
+
+    StoppedSite(final Path directory, final Request.Promote request, final EpochClock clock) throws IOException {
+        this.directory = directory;
+        this.request = request;
+        this.clock = clock;
+        control = JournalControl.open(directory);
+        if (!control.isWritable()) {
+            control.close();
+            throw new StoreException(directory, "cannot be written by this user. Run the command as its owner");
+        }
+    }
+
+    /** Returns whether {@link #promote} would begin an epoch. */
+    boolean takesOver() throws IOException {
+        return request.isForced() && (!control.state().isWritable() || Losses.needsEpoch(directory, control, kernels));
+    }
+
+    Answer.Promoted promote() throws IOException {
+        if (!request.isForced() && !control.state().isWritable()) {
+            throw new StoreException(
+                    directory,
+                    "is not promoted: "
+                            + (control.state().request == null
+                                    ? "no `venation link run` serves this directory, so the original cannot be asked. Start it"
+                                    : "`venation link run` has ended here, and the original can have handed over. Start it, and run this command again")
+                            + Losses.adviseForce(missing()));
+        }
+        final Answer.Promoted answer = takesOver()
+                ? takeOver()
+                : new Answer.Promoted(control.update(_ -> {}).epoch(), false, "", List.of(), "");
+        return request.isAlone() ? answer.alone(OneDisk.begin(directory, control)) : answer;
+    }
+
+    private String missing() throws IOException {
+        return Losses.describe(directory, control, kernels, List.of());
+    }
+
+    private Answer.Promoted takeOver() throws IOException {
+        if (FrameJournal.hasWriter(directory)) {
+            throw new StoreException(
+                    directory, "is open for writing. End its `venation link sink` or its writer first");
+        }
+        try (FrameJournal journal = FrameJournal.open(directory, kernels, clock, true)) {
+            final StreamEpoch epoch = journal.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.TAKE_OVER);
+            final String missing = missing();
+            journal.lead(epoch, _ -> {});
+            return new Answer.Promoted(
+                    epoch,
+                    true,
+                    missing,
+                    List.of(
+                            "no other site was asked, because no `venation link run` serves this directory. Data that only its peers have is given up"),
+                    "");
+        }
+    }
+
+    @Override
+    public void close() {
+        control.close();
+    }
+}
