@@ -515,6 +515,8 @@ final class Blake3VectorKernel {
      *
      * <p>The rounds leave the scalar ports idle, so they also count one step of {@link #pairs}. That loop is not in a
      * method, because the compiler would not inline it here, and a call spills the whole state.
+     *
+     * <p>A vector from the previous round is only an argument, because the compiler does not know its class.
      */
     private void compress(final long chainingValues, final long words, final int flags, final long output) {
         final boolean hasPairs = VectorFrameKernels.COUNTS_PAIRS && pairs.nextStep();
@@ -536,87 +538,104 @@ final class Blake3VectorKernel {
         IntVector v13 = IntVector.fromMemorySegment(SPECIES, ALL, counters + VECTOR_LENGTH, LITTLE_ENDIAN);
         IntVector v14 = IntVector.broadcast(SPECIES, BLOCK_LENGTH);
         IntVector v15 = IntVector.broadcast(SPECIES, flags);
-        for (int order = 0; order < ROUNDS * WORDS_PER_BLOCK; order += WORDS_PER_BLOCK) {
-            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 0], LITTLE_ENDIAN))
+        int order = 0;
+        do {
+            v0 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 0], LITTLE_ENDIAN)
+                    .add(v0)
                     .add(v4);
-            v12 = v12.lanewise(XOR, v0).lanewise(ROR, 16);
-            v8 = v8.add(v12);
-            v4 = v4.lanewise(XOR, v8).lanewise(ROR, 12);
-            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 1], LITTLE_ENDIAN))
+            v12 = v0.lanewise(XOR, v12).lanewise(ROR, 16);
+            v8 = v12.add(v8);
+            v4 = v8.lanewise(XOR, v4).lanewise(ROR, 12);
+            v0 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 1], LITTLE_ENDIAN)
+                    .add(v0)
                     .add(v4);
-            v12 = v12.lanewise(XOR, v0).lanewise(ROR, 8);
-            v8 = v8.add(v12);
-            v4 = v4.lanewise(XOR, v8).lanewise(ROR, 7);
-            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 2], LITTLE_ENDIAN))
+            v12 = v0.lanewise(XOR, v12).lanewise(ROR, 8);
+            v8 = v12.add(v8);
+            v4 = v8.lanewise(XOR, v4).lanewise(ROR, 7);
+            v1 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 2], LITTLE_ENDIAN)
+                    .add(v1)
                     .add(v5);
-            v13 = v13.lanewise(XOR, v1).lanewise(ROR, 16);
-            v9 = v9.add(v13);
-            v5 = v5.lanewise(XOR, v9).lanewise(ROR, 12);
-            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 3], LITTLE_ENDIAN))
+            v13 = v1.lanewise(XOR, v13).lanewise(ROR, 16);
+            v9 = v13.add(v9);
+            v5 = v9.lanewise(XOR, v5).lanewise(ROR, 12);
+            v1 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 3], LITTLE_ENDIAN)
+                    .add(v1)
                     .add(v5);
-            v13 = v13.lanewise(XOR, v1).lanewise(ROR, 8);
-            v9 = v9.add(v13);
-            v5 = v5.lanewise(XOR, v9).lanewise(ROR, 7);
-            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 4], LITTLE_ENDIAN))
+            v13 = v1.lanewise(XOR, v13).lanewise(ROR, 8);
+            v9 = v13.add(v9);
+            v5 = v9.lanewise(XOR, v5).lanewise(ROR, 7);
+            v2 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 4], LITTLE_ENDIAN)
+                    .add(v2)
                     .add(v6);
-            v14 = v14.lanewise(XOR, v2).lanewise(ROR, 16);
-            v10 = v10.add(v14);
-            v6 = v6.lanewise(XOR, v10).lanewise(ROR, 12);
-            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 5], LITTLE_ENDIAN))
+            v14 = v2.lanewise(XOR, v14).lanewise(ROR, 16);
+            v10 = v14.add(v10);
+            v6 = v10.lanewise(XOR, v6).lanewise(ROR, 12);
+            v2 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 5], LITTLE_ENDIAN)
+                    .add(v2)
                     .add(v6);
-            v14 = v14.lanewise(XOR, v2).lanewise(ROR, 8);
-            v10 = v10.add(v14);
-            v6 = v6.lanewise(XOR, v10).lanewise(ROR, 7);
-            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 6], LITTLE_ENDIAN))
+            v14 = v2.lanewise(XOR, v14).lanewise(ROR, 8);
+            v10 = v14.add(v10);
+            v6 = v10.lanewise(XOR, v6).lanewise(ROR, 7);
+            v3 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 6], LITTLE_ENDIAN)
+                    .add(v3)
                     .add(v7);
-            v15 = v15.lanewise(XOR, v3).lanewise(ROR, 16);
-            v11 = v11.add(v15);
-            v7 = v7.lanewise(XOR, v11).lanewise(ROR, 12);
-            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 7], LITTLE_ENDIAN))
+            v15 = v3.lanewise(XOR, v15).lanewise(ROR, 16);
+            v11 = v15.add(v11);
+            v7 = v11.lanewise(XOR, v7).lanewise(ROR, 12);
+            v3 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 7], LITTLE_ENDIAN)
+                    .add(v3)
                     .add(v7);
-            v15 = v15.lanewise(XOR, v3).lanewise(ROR, 8);
-            v11 = v11.add(v15);
-            v7 = v7.lanewise(XOR, v11).lanewise(ROR, 7);
-            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 8], LITTLE_ENDIAN))
+            v15 = v3.lanewise(XOR, v15).lanewise(ROR, 8);
+            v11 = v15.add(v11);
+            v7 = v11.lanewise(XOR, v7).lanewise(ROR, 7);
+            v0 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 8], LITTLE_ENDIAN)
+                    .add(v0)
                     .add(v5);
-            v15 = v15.lanewise(XOR, v0).lanewise(ROR, 16);
-            v10 = v10.add(v15);
-            v5 = v5.lanewise(XOR, v10).lanewise(ROR, 12);
-            v0 = v0.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 9], LITTLE_ENDIAN))
+            v15 = v0.lanewise(XOR, v15).lanewise(ROR, 16);
+            v10 = v15.add(v10);
+            v5 = v10.lanewise(XOR, v5).lanewise(ROR, 12);
+            v0 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 9], LITTLE_ENDIAN)
+                    .add(v0)
                     .add(v5);
-            v15 = v15.lanewise(XOR, v0).lanewise(ROR, 8);
-            v10 = v10.add(v15);
-            v5 = v5.lanewise(XOR, v10).lanewise(ROR, 7);
-            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 10], LITTLE_ENDIAN))
+            v15 = v0.lanewise(XOR, v15).lanewise(ROR, 8);
+            v10 = v15.add(v10);
+            v5 = v10.lanewise(XOR, v5).lanewise(ROR, 7);
+            v1 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 10], LITTLE_ENDIAN)
+                    .add(v1)
                     .add(v6);
-            v12 = v12.lanewise(XOR, v1).lanewise(ROR, 16);
-            v11 = v11.add(v12);
-            v6 = v6.lanewise(XOR, v11).lanewise(ROR, 12);
-            v1 = v1.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 11], LITTLE_ENDIAN))
+            v12 = v1.lanewise(XOR, v12).lanewise(ROR, 16);
+            v11 = v12.add(v11);
+            v6 = v11.lanewise(XOR, v6).lanewise(ROR, 12);
+            v1 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 11], LITTLE_ENDIAN)
+                    .add(v1)
                     .add(v6);
-            v12 = v12.lanewise(XOR, v1).lanewise(ROR, 8);
-            v11 = v11.add(v12);
-            v6 = v6.lanewise(XOR, v11).lanewise(ROR, 7);
-            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 12], LITTLE_ENDIAN))
+            v12 = v1.lanewise(XOR, v12).lanewise(ROR, 8);
+            v11 = v12.add(v11);
+            v6 = v11.lanewise(XOR, v6).lanewise(ROR, 7);
+            v2 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 12], LITTLE_ENDIAN)
+                    .add(v2)
                     .add(v7);
-            v13 = v13.lanewise(XOR, v2).lanewise(ROR, 16);
-            v8 = v8.add(v13);
-            v7 = v7.lanewise(XOR, v8).lanewise(ROR, 12);
-            v2 = v2.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 13], LITTLE_ENDIAN))
+            v13 = v2.lanewise(XOR, v13).lanewise(ROR, 16);
+            v8 = v13.add(v8);
+            v7 = v8.lanewise(XOR, v7).lanewise(ROR, 12);
+            v2 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 13], LITTLE_ENDIAN)
+                    .add(v2)
                     .add(v7);
-            v13 = v13.lanewise(XOR, v2).lanewise(ROR, 8);
-            v8 = v8.add(v13);
-            v7 = v7.lanewise(XOR, v8).lanewise(ROR, 7);
-            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 14], LITTLE_ENDIAN))
+            v13 = v2.lanewise(XOR, v13).lanewise(ROR, 8);
+            v8 = v13.add(v8);
+            v7 = v8.lanewise(XOR, v7).lanewise(ROR, 7);
+            v3 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 14], LITTLE_ENDIAN)
+                    .add(v3)
                     .add(v4);
-            v14 = v14.lanewise(XOR, v3).lanewise(ROR, 16);
-            v9 = v9.add(v14);
-            v4 = v4.lanewise(XOR, v9).lanewise(ROR, 12);
-            v3 = v3.add(IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 15], LITTLE_ENDIAN))
+            v14 = v3.lanewise(XOR, v14).lanewise(ROR, 16);
+            v9 = v14.add(v9);
+            v4 = v9.lanewise(XOR, v4).lanewise(ROR, 12);
+            v3 = IntVector.fromMemorySegment(SPECIES, ALL, words + ORDER[order + 15], LITTLE_ENDIAN)
+                    .add(v3)
                     .add(v4);
-            v14 = v14.lanewise(XOR, v3).lanewise(ROR, 8);
-            v9 = v9.add(v14);
-            v4 = v4.lanewise(XOR, v9).lanewise(ROR, 7);
+            v14 = v3.lanewise(XOR, v14).lanewise(ROR, 8);
+            v9 = v14.add(v9);
+            v4 = v9.lanewise(XOR, v4).lanewise(ROR, 7);
             if (hasPairs) {
                 for (int i = 0; i < ROUND_PAIRS; i++) {
                     final long counter = table + 2L * ALL.get(CHAR, Memory.unchecked(indices) + 2L * i);
@@ -624,7 +643,8 @@ final class Blake3VectorKernel {
                 }
                 indices += 2L * ROUND_PAIRS;
             }
-        }
+            order += WORDS_PER_BLOCK;
+        } while (order < ROUNDS * WORDS_PER_BLOCK);
         v0.lanewise(XOR, v8).intoMemorySegment(ALL, output + 0L * VECTOR_LENGTH, LITTLE_ENDIAN);
         v1.lanewise(XOR, v9).intoMemorySegment(ALL, output + 1L * VECTOR_LENGTH, LITTLE_ENDIAN);
         v2.lanewise(XOR, v10).intoMemorySegment(ALL, output + 2L * VECTOR_LENGTH, LITTLE_ENDIAN);

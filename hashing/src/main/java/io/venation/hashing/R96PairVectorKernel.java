@@ -149,22 +149,31 @@ final class R96PairVectorKernel {
     private static void sumColumns(final long table, final long columns) {
         for (int i = 0; i < ROW_LENGTH; i += VECTOR_LENGTH) {
             ShortVector sum = ShortVector.zero(SPECIES);
-            for (int first = CLASS_COUNT; first >= 0; first -= SPARE_ROWS) {
+            int first = CLASS_COUNT;
+            do {
                 final long top = Memory.unchecked(table + (long) first * ROW_LENGTH + i);
-                for (int row = 0; row < SPARE_ROWS * ROW_LENGTH; row += ROW_LENGTH) {
-                    sum = sum.add(ShortVector.fromMemorySegment(SPECIES, ALL, top + row, LITTLE_ENDIAN));
-                }
+                int row = 0;
+                do {
+                    sum = ShortVector.fromMemorySegment(SPECIES, ALL, top + row, LITTLE_ENDIAN)
+                            .add(sum);
+                    row += ROW_LENGTH;
+                } while (row < SPARE_ROWS * ROW_LENGTH);
                 sum = sum.mul((short) (first == CLASS_COUNT ? 2 : 1));
-            }
+                first -= SPARE_ROWS;
+            } while (first >= 0);
             sum.intoMemorySegment(ALL, columns + i, LITTLE_ENDIAN);
         }
     }
 
+    /** The sum from the previous iteration is only an argument, because the compiler does not know its class. */
     private static short sumRow(final long row) {
         ShortVector sum = ShortVector.zero(SPECIES);
-        for (int i = 0; i < ROW_LENGTH; i += VECTOR_LENGTH) {
-            sum = sum.add(ShortVector.fromMemorySegment(SPECIES, ALL, Memory.unchecked(row) + i, LITTLE_ENDIAN));
-        }
+        int i = 0;
+        do {
+            sum = ShortVector.fromMemorySegment(SPECIES, ALL, Memory.unchecked(row) + i, LITTLE_ENDIAN)
+                    .add(sum);
+            i += VECTOR_LENGTH;
+        } while (i < ROW_LENGTH);
         return sum.reduceLanes(ADD);
     }
 }

@@ -237,7 +237,10 @@ final class R96VectorKernel {
         }
     }
 
-    /** Computes the counts of the 16 classes of a selector. */
+    /**
+     * Computes the counts of the 16 classes of a selector. A sum from the previous slice is only an argument, because
+     * the compiler does not know its class.
+     */
     private void count(final int selector, final long counts) {
         final long slices = this.slices;
         final int selectorOffset = FIRST_SELECTOR + selector * VECTOR_LENGTH;
@@ -257,45 +260,46 @@ final class R96VectorKernel {
         LongVector n13 = LongVector.zero(SPECIES);
         LongVector n14 = LongVector.zero(SPECIES);
         LongVector n15 = LongVector.zero(SPECIES);
-        for (int i = 0; i < SLICES; i++) {
+        int i = 0;
+        do {
             final long slice = Memory.unchecked(slices) + (long) i * SLICE_STRIDE;
             final LongVector c0 = LongVector.fromMemorySegment(SPECIES, ALL, slice + PLANE0, LITTLE_ENDIAN);
             final LongVector c1 = LongVector.fromMemorySegment(SPECIES, ALL, slice + PLANE1, LITTLE_ENDIAN);
             final LongVector c2 = LongVector.fromMemorySegment(SPECIES, ALL, slice + PLANE2, LITTLE_ENDIAN);
             final LongVector c3 = LongVector.fromMemorySegment(SPECIES, ALL, slice + PLANE3, LITTLE_ENDIAN);
             final LongVector x0 = LongVector.fromMemorySegment(SPECIES, ALL, slice + selectorOffset, LITTLE_ENDIAN);
-            n0 = n0.add(x0.lanewise(BIT_COUNT));
+            n0 = x0.lanewise(BIT_COUNT).add(n0);
             final LongVector x1 = x0.and(c0);
-            n1 = n1.add(x1.lanewise(BIT_COUNT));
+            n1 = x1.lanewise(BIT_COUNT).add(n1);
             final LongVector x2 = x0.and(c1);
-            n2 = n2.add(x2.lanewise(BIT_COUNT));
+            n2 = x2.lanewise(BIT_COUNT).add(n2);
             final LongVector x3 = x1.and(c1);
-            n3 = n3.add(x3.lanewise(BIT_COUNT));
+            n3 = x3.lanewise(BIT_COUNT).add(n3);
             final LongVector x4 = x0.and(c2);
-            n4 = n4.add(x4.lanewise(BIT_COUNT));
+            n4 = x4.lanewise(BIT_COUNT).add(n4);
             final LongVector x5 = x1.and(c2);
-            n5 = n5.add(x5.lanewise(BIT_COUNT));
+            n5 = x5.lanewise(BIT_COUNT).add(n5);
             final LongVector x6 = x2.and(c2);
-            n6 = n6.add(x6.lanewise(BIT_COUNT));
+            n6 = x6.lanewise(BIT_COUNT).add(n6);
             final LongVector x7 = x3.and(c2);
-            n7 = n7.add(x7.lanewise(BIT_COUNT));
+            n7 = x7.lanewise(BIT_COUNT).add(n7);
             final LongVector x8 = x0.and(c3);
-            n8 = n8.add(x8.lanewise(BIT_COUNT));
+            n8 = x8.lanewise(BIT_COUNT).add(n8);
             final LongVector x9 = x1.and(c3);
-            n9 = n9.add(x9.lanewise(BIT_COUNT));
+            n9 = x9.lanewise(BIT_COUNT).add(n9);
             final LongVector x10 = x2.and(c3);
-            n10 = n10.add(x10.lanewise(BIT_COUNT));
+            n10 = x10.lanewise(BIT_COUNT).add(n10);
             final LongVector x11 = x3.and(c3);
-            n11 = n11.add(x11.lanewise(BIT_COUNT));
+            n11 = x11.lanewise(BIT_COUNT).add(n11);
             final LongVector x12 = x4.and(c3);
-            n12 = n12.add(x12.lanewise(BIT_COUNT));
+            n12 = x12.lanewise(BIT_COUNT).add(n12);
             final LongVector x13 = x5.and(c3);
-            n13 = n13.add(x13.lanewise(BIT_COUNT));
+            n13 = x13.lanewise(BIT_COUNT).add(n13);
             final LongVector x14 = x6.and(c3);
-            n14 = n14.add(x14.lanewise(BIT_COUNT));
+            n14 = x14.lanewise(BIT_COUNT).add(n14);
             final LongVector x15 = x7.and(c3);
-            n15 = n15.add(x15.lanewise(BIT_COUNT));
-        }
+            n15 = x15.lanewise(BIT_COUNT).add(n15);
+        } while (++i < SLICES);
         final long s0 = n0.add(n4.lanewise(LSHL, COUNT_BITS))
                 .add(n8.lanewise(LSHL, 2 * COUNT_BITS))
                 .add(n12.lanewise(LSHL, 3 * COUNT_BITS))

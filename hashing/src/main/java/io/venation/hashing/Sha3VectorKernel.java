@@ -28,10 +28,11 @@ final class Sha3VectorKernel {
     private static final int VECTOR_LENGTH = SPECIES.vectorByteSize();
     private static final int WORDS_PER_BLOCK = RATE / Long.BYTES;
     private static final int COLUMNS = 5;
+    private static final int ROW_LENGTH = COLUMNS * VECTOR_LENGTH;
     /** Offset of the column parities, which follow the 25 vectors of a state. */
     private static final int PARITIES = Sha3ScalarKernel.LANES * VECTOR_LENGTH;
 
-    private static final int STATE_LENGTH = PARITIES + COLUMNS * VECTOR_LENGTH;
+    private static final int STATE_LENGTH = PARITIES + ROW_LENGTH;
     private static final int WORDS_PER_DIGEST = FrameKernels.DIGEST_LENGTH / Long.BYTES;
 
     private final MemorySegment scratch =
@@ -106,19 +107,20 @@ final class Sha3VectorKernel {
 
     /** XORs the blocks into the states, and computes the parities of the columns. */
     private void absorb() {
-        for (int x = 0; x < COLUMNS; x++) {
-            LongVector parity = LongVector.zero(SPECIES);
-            for (int lane = x; lane < Sha3ScalarKernel.LANES; lane += COLUMNS) {
-                final long address = state + (long) lane * VECTOR_LENGTH;
-                LongVector a = LongVector.fromMemorySegment(SPECIES, ALL, address, LITTLE_ENDIAN);
-                if (lane < WORDS_PER_BLOCK) {
-                    final long word = words + (long) lane * VECTOR_LENGTH;
-                    a = a.lanewise(XOR, LongVector.fromMemorySegment(SPECIES, ALL, word, LITTLE_ENDIAN));
-                    a.intoMemorySegment(ALL, address, LITTLE_ENDIAN);
-                }
-                parity = parity.lanewise(XOR, a);
-            }
-            parity.intoMemorySegment(ALL, state + PARITIES + (long) x * VECTOR_LENGTH, LITTLE_ENDIAN);
+        for (int i = 0; i < WORDS_PER_BLOCK * VECTOR_LENGTH; i += VECTOR_LENGTH) {
+            final long lane = Memory.unchecked(state + i);
+            LongVector.fromMemorySegment(SPECIES, ALL, Memory.unchecked(words + i), LITTLE_ENDIAN)
+                    .lanewise(XOR, LongVector.fromMemorySegment(SPECIES, ALL, lane, LITTLE_ENDIAN))
+                    .intoMemorySegment(ALL, lane, LITTLE_ENDIAN);
+        }
+        for (int i = 0; i < ROW_LENGTH; i += VECTOR_LENGTH) {
+            final long top = Memory.unchecked(state + i);
+            LongVector.fromMemorySegment(SPECIES, ALL, top, LITTLE_ENDIAN)
+                    .lanewise(XOR, LongVector.fromMemorySegment(SPECIES, ALL, top + ROW_LENGTH, LITTLE_ENDIAN))
+                    .lanewise(XOR, LongVector.fromMemorySegment(SPECIES, ALL, top + 2L * ROW_LENGTH, LITTLE_ENDIAN))
+                    .lanewise(XOR, LongVector.fromMemorySegment(SPECIES, ALL, top + 3L * ROW_LENGTH, LITTLE_ENDIAN))
+                    .lanewise(XOR, LongVector.fromMemorySegment(SPECIES, ALL, top + 4L * ROW_LENGTH, LITTLE_ENDIAN))
+                    .intoMemorySegment(ALL, top + PARITIES, LITTLE_ENDIAN);
         }
     }
 
