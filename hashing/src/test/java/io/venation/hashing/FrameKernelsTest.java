@@ -6,7 +6,6 @@ import static io.venation.hashing.FrameKernels.HISTOGRAM_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -21,7 +20,6 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -537,53 +535,9 @@ abstract class FrameKernelsTest {
         }
     }
 
-    /** Checks that the kernels allocate no memory once the JIT compiler has compiled them. */
+    /** The scalar and native kernels need no compiler for this. */
     @Test
-    void shouldAllocateNothingOnceWarm() {
-        final com.sun.management.ThreadMXBean threads =
-                (com.sun.management.ThreadMXBean) java.lang.management.ManagementFactory.getThreadMXBean();
-        final MemorySegment frames = arena.allocate(17L * FRAME_LENGTH);
-        final MemorySegment outputs = arena.allocate(64 * 1024);
-        final Blake3 blake3 = Blake3.keyed(kernels, new byte[32]);
-        final byte[] hash = new byte[64];
-        long allocated = -1;
-        final long startNs = System.nanoTime();
-        // On a busy machine, the compiler can get little time.
-        while (allocated != 0 && System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(60)) {
-            final long before = threads.getCurrentThreadAllocatedBytes();
-            for (int i = 0; i < 10; i++) {
-                for (int count = 1; count <= 17; count += 16) {
-                    runAll(frames.address(), count, outputs.address());
-                }
-                blake3.reset();
-                blake3.update(frames);
-                blake3.update(hash, 0, hash.length);
-                blake3.digest(hash, 0, hash.length);
-            }
-            allocated = threads.getCurrentThreadAllocatedBytes() - before;
-        }
-        assertEquals(0, allocated, "bytes in ten rounds");
-        assertTrue(threads.isThreadAllocatedMemoryEnabled());
-    }
-
-    private void runAll(final long frames, final int count, final long outputs) {
-        kernels.blake3(frames, FRAME_LENGTH, count, outputs, DIGEST_LENGTH);
-        kernels.blake3Keyed(frames, frames, FRAME_LENGTH, count, outputs, DIGEST_LENGTH);
-        kernels.sha3(frames, FRAME_LENGTH, 1000, count, outputs, DIGEST_LENGTH);
-        for (final R96Rule rule : RULES) {
-            kernels.r96Histograms(rule, frames, FRAME_LENGTH, count, outputs);
-        }
-        for (final DigestAlgorithm digestAlgorithm : ADDRESS_HASHES) {
-            kernels.identify(
-                    R96Rule.MOD96,
-                    digestAlgorithm,
-                    frames,
-                    FRAME_LENGTH,
-                    count,
-                    outputs,
-                    DIGEST_LENGTH,
-                    outputs + 32 * 1024,
-                    DIGEST_LENGTH);
-        }
+    void shouldAllocateNothingOnceWarm() throws Exception {
+        assertEquals(0, WarmKernels.allocatedBytes(kernels), "bytes in a round");
     }
 }
