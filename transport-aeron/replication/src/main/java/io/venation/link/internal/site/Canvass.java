@@ -93,6 +93,10 @@ final class Canvass {
         return Objects.equals(lacking.get(via), stream.served.control.durable());
     }
 
+    boolean hasFetched() {
+        return fetched != null;
+    }
+
     void appendFetched() throws IOException {
         if (fetched != null) {
             final Fetched last = fetched;

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 
 /** One command that waits until its site is the original of a stream. One thread. */
 final class PromotionCall implements AutoCloseable {
-    /** After a switchover, the former original follows within this time. */
+    /** After a switchover, the former original follows within this time of the last progress of any stream. */
     private static final long FOLLOW_NS = TimeUnit.SECONDS.toNanos(5);
 
     private sealed interface Phase {}
@@ -34,7 +34,7 @@ final class PromotionCall implements AutoCloseable {
     private record WithList() implements Phase {}
 
     /** Only the attempt of the former original to follow shows some obstacles, such as a full disk. */
-    private record AwaitingFollower(Answer.Promoted answer, PeerStatus follower, long startNs) implements Phase {}
+    private record AwaitingFollower(Answer.Promoted answer, PeerStatus follower) implements Phase {}
 
     private record Ended() implements Phase {}
 
@@ -121,6 +121,7 @@ final class PromotionCall implements AutoCloseable {
                     .or(() -> source);
             return;
         }
+        stream.site.promotedNs = nowNs;
         final StreamEpoch epoch = (state.isSettled ? state : control.update(_ -> {})).epoch();
         final boolean isTakenOver = isChanged && epoch.cause() == StreamEpoch.Cause.TAKE_OVER;
         Answer.Promoted answer = outcome.filter(
@@ -134,7 +135,7 @@ final class PromotionCall implements AutoCloseable {
                 && source.isPresent()
                 && epoch.cause() == StreamEpoch.Cause.SWITCHOVER
                 && answer.warnings().isEmpty()) {
-            phase = new AwaitingFollower(answer, source.get(), nowNs);
+            phase = new AwaitingFollower(answer, source.get());
         } else {
             end(answer);
         }
@@ -144,8 +145,9 @@ final class PromotionCall implements AutoCloseable {
         final PeerStatus follower = waiting.follower();
         final StreamEpoch epoch = waiting.answer().epoch();
         if (follower.isIn(epoch.id()) && follower.confirmed() >= epoch.sequence()) {
+            stream.site.promotedNs = nowNs;
             end(waiting.answer());
-        } else if (nowNs - waiting.startNs() >= FOLLOW_NS) {
+        } else if (nowNs - stream.site.promotedNs >= FOLLOW_NS) {
             end(waiting.answer()
                     .withWarning(PrintableText.of(
                             follower.name() + " does not follow this site yet, so it acknowledges nothing"

@@ -55,6 +55,12 @@ final class RoleChanges implements AutoCloseable {
     /** Of the shared positions that a successor needs; 0 if there are none. */
     private long ticket;
 
+    /** Null if the last effects have changed the situation. */
+    private Watched watched;
+
+    /** The facts of the last situation that can change without a report. */
+    private record Watched(long durable, Event.Lane lane, boolean isLocked, boolean hasFetched, List<Long> tickets) {}
+
     /** The supplier returns the epoch at the arbiter, which a forced take-over overrules. */
     RoleChanges(final StreamContext stream, final Following following, final Supplier<Optional<UUID>> recordedEpoch) {
         this.stream = stream;
@@ -96,6 +102,29 @@ final class RoleChanges implements AutoCloseable {
         return isNew;
     }
 
+    /** Returns whether something has happened that a busy replica can be waiting for. This is much cheaper than a decision. */
+    boolean hasNews() {
+        try {
+            return !watch().equals(watched);
+        } catch (final IOException _) { // the decision reports it
+            return true;
+        }
+    }
+
+    private Watched watch() throws IOException {
+        final boolean leads = control().state().role().leads();
+        return new Watched(
+                control().durable(),
+                following.lane(),
+                leads && FrameJournal.hasWriter(stream.directory),
+                canvass.hasFetched(),
+                leads && ticket != 0
+                        ? control().peers().stream()
+                                .map(peer -> PositionChecks.of(control()).confirmedBy(peer.directoryTag()))
+                                .toList()
+                        : List.of());
+    }
+
     void decide(final List<Heard> heard, final long nowNs) throws IOException {
         final List<Report> reports = heard.stream().map(Heard::report).toList();
         for (int i = 0;
@@ -104,6 +133,7 @@ final class RoleChanges implements AutoCloseable {
             if (stream.replica.isFetching()) {
                 canvass.appendFetched();
             }
+            watched = watch(); // before the other facts, so that no later change is missed
             final Map<Neighbour, Heard> neighbours = new LinkedHashMap<>();
             for (final Heard each : heard) {
                 neighbours.put(describe(each), each);
@@ -117,6 +147,7 @@ final class RoleChanges implements AutoCloseable {
                 return;
             }
             update(nowNs);
+            watched = null;
         }
     }
 
@@ -124,10 +155,9 @@ final class RoleChanges implements AutoCloseable {
         return stream.served.control;
     }
 
-    private Event.Own own() throws IOException {
+    private Event.Own own() {
         final SiteState state = control().state();
-        // first, because a writer adds its last frames before it releases the lock
-        final boolean isLocked = state.role().leads() && FrameJournal.hasWriter(stream.directory);
+
         final JournalControl.Position end = control().durablePosition();
         final long durable = end == null ? control().durable() : end.sequence();
         return new Event.Own(
@@ -135,8 +165,8 @@ final class RoleChanges implements AutoCloseable {
                 new ChainPosition(durable, end == null ? SegmentHeader.NO_HEAD : end.chainHead()),
                 control().expectedEnd(),
                 control().damaged(),
-                isLocked,
-                following.lane(),
+                watched.isLocked(),
+                watched.lane(),
                 canvass.diskFault());
     }
 

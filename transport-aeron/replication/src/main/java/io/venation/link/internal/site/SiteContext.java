@@ -25,6 +25,9 @@ final class SiteContext {
     /** Is set before the first stream opens. */
     Group group;
 
+    /** When a promotion has last made progress. The streams take turns, so each can wait long for its own. */
+    long promotedNs;
+
     private final AtomicBoolean hasNews = new AtomicBoolean(true);
     private long version;
     private boolean isHurried;

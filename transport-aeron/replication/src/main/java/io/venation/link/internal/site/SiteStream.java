@@ -45,6 +45,9 @@ import org.agrona.CloseHelper;
 /** One stream of a site: opens or creates its journal, follows the best peer while it is a copy, and makes its report. */
 final class SiteStream extends StreamContext implements AutoCloseable {
     private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
+    /** During a promotion, so that its timeouts and the end of a connection count soon. */
+    private static final long BUSY_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private static final long IDENTITY_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** A switchover has no original for a shorter time. */
@@ -151,7 +154,10 @@ final class SiteStream extends StreamContext implements AutoCloseable {
         final boolean isCalled = calls.update(nowNs);
         final boolean isChanged = served == null
                 ? following.hasJournal() && report.kind() != Report.Kind.UNKNOWN
-                : served.loss() != null || isChanged(served.control.state());
+                : served.loss() != null || isChanged(served.control.state()) || (replica.isBusy() && roles.hasNews());
+        if (replica.isBusy() || roles.hasCalls()) {
+            site.hurry();
+        }
         if (!isCalled && !isChanged && nowNs - dueNs < 0 && !following.hasFailed()) {
             return;
         }
@@ -308,11 +314,14 @@ final class SiteStream extends StreamContext implements AutoCloseable {
             following.decide(state, nowNs);
         }
         watchForOriginal(state, heard, nowNs);
-        if (replica.isBusy()
-                || (state.role().fence() != null
-                        && following.link() == null
-                        && !heard.isEmpty()
-                        && FrameJournal.hasWriter(directory))) {
+        if (replica.isBusy()) {
+            dueNs = nowNs + BUSY_CHECK_NS;
+            site.hurry();
+        }
+        if (state.role().fence() != null
+                && following.link() == null
+                && !heard.isEmpty()
+                && FrameJournal.hasWriter(directory)) {
             dueNs = nowNs;
             site.hurry();
         }
