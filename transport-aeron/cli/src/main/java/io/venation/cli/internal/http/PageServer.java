@@ -14,6 +14,7 @@ import io.venation.cli.internal.process.CommandFailure;
 import io.venation.cli.internal.text.CommandMetrics;
 import io.venation.cli.internal.text.Json;
 import io.venation.cli.internal.text.StatusJson;
+import io.venation.link.internal.SiteView;
 import io.venation.metrics.Metrics;
 import io.venation.metrics.PrometheusMetrics;
 import java.io.ByteArrayOutputStream;
@@ -189,9 +190,13 @@ public final class PageServer implements AutoCloseable {
         servers.add(server);
     }
 
-    /** Returns an agent that runs the agent of a link, and lets {@code /live} and {@code /ready} follow it. */
-    public Agent watch(final Agent link) {
-        health = new AgentHealth(link, SystemNanoClock.INSTANCE);
+    /**
+     * Returns an agent that runs the agent of a link, and lets {@code /live} and {@code /ready} follow it.
+     *
+     * @param site is called between the turns; null for a source or a sink.
+     */
+    public Agent watch(final Agent link, final Supplier<SiteView> site) {
+        health = new AgentHealth(link, site, SystemNanoClock.INSTANCE);
         return health;
     }
 
@@ -235,7 +240,7 @@ public final class PageServer implements AutoCloseable {
         }
     }
 
-    /** Returns whether a path is one of a link, which has no gateway, and its answer is only yes or no. */
+    /** Returns whether a path is one of a link, which has no gateway, and its answer contains no name and no path. */
     private boolean isHealthRoute(final String path) {
         return content.original() != null
                 && content.gateway() == null
@@ -255,11 +260,9 @@ public final class PageServer implements AutoCloseable {
                         && content.original().test(path.substring(Math.min(path.length(), ORIGINAL.length() + 1)));
                 send(exchange, isOriginal ? OK : UNAVAILABLE, isOriginal ? "write here" : "do not write here");
             } else if (content.original() != null && "/live".equals(path)) {
-                final boolean isLive = health == null || health.isLive();
-                send(exchange, isLive ? OK : UNAVAILABLE, isLive ? "live" : "the link hangs");
+                sendHealth(exchange, "live", health == null ? "" : health.liveProblem());
             } else if (content.original() != null && "/ready".equals(path)) {
-                final boolean isReady = health != null && health.isReady();
-                send(exchange, isReady ? OK : UNAVAILABLE, isReady ? "ready" : "the link starts, hangs or ends");
+                sendHealth(exchange, "ready", health == null ? Readiness.STARTING : health.readyProblem());
             } else if (isLocal && "/status".equals(path)) {
                 send(exchange, OK, "application/json; charset=utf-8", status().getBytes(UTF_8));
             } else if (isLocal && "/".equals(path)) {
@@ -276,6 +279,11 @@ public final class PageServer implements AutoCloseable {
         } catch (final RuntimeException e) { // the text can contain paths
             send(exchange, UNAVAILABLE, "the status cannot be read" + (isLocal ? ": " + e.getMessage() : ""));
         }
+    }
+
+    private static void sendHealth(final HttpExchange exchange, final String yes, final String problem)
+            throws IOException {
+        send(exchange, problem.isEmpty() ? OK : UNAVAILABLE, problem.isEmpty() ? yes : problem);
     }
 
     private void sendMetrics(final HttpExchange exchange) throws IOException {

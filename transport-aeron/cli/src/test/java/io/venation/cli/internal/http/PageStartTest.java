@@ -41,7 +41,7 @@ final class PageStartTest {
                 PageServer.open(PageServer.DEFAULT_PORT, null, new LocalUsers(false, "", _ -> {}), content)) {
             page.whileEmpty(() -> true);
             assertEquals(503, code(page.address() + "original"));
-            page.watch(new Idle());
+            page.watch(new Idle(), null);
             assertEquals(200, code(page.address() + "original"));
         }
     }

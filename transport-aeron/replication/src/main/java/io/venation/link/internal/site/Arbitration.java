@@ -2,6 +2,7 @@ package io.venation.link.internal.site;
 
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.Members;
+import io.venation.link.internal.SiteView;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.arbiter.RecordClient;
@@ -37,11 +38,12 @@ final class Arbitration implements Ownership {
 
     private final ArbiterSettings settings;
 
+    final DiskProbe probe;
+
     private final SiteContext site;
     private final StreamTable streams;
     private final RecordClient client;
     private final RecordCheck check;
-    private final DiskProbe probe;
     private final Catalog catalog;
     private final Gathering gathering = new Gathering();
 
@@ -75,6 +77,16 @@ final class Arbitration implements Ownership {
     @Override
     public String fault() {
         return fault;
+    }
+
+    SiteView.Membership membership() {
+        final boolean isMember = client.record() != null
+                && client.record().rows().keySet().stream()
+                        .map(name -> lacks(name) ? null : streams.get(name).seat())
+                        .allMatch(seat -> seat != null && seat.isMember());
+        return isMember
+                ? SiteView.Membership.COMPLETE
+                : failure.isEmpty() ? SiteView.Membership.INCOMPLETE : SiteView.Membership.NO_ANSWER;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.venation.link.internal.site;
 
+import io.venation.file.internal.target.FileCommitter;
 import io.venation.journal.internal.Refusals;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.Worker;
@@ -8,6 +9,7 @@ import io.venation.store.internal.SystemError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -32,6 +34,7 @@ final class DiskProbe implements AutoCloseable {
     private final long patienceNs;
     private volatile boolean isAwaited;
     private volatile boolean hasPassed;
+    private volatile String error = "";
     private long turnNs;
     private long startNs;
 
@@ -62,26 +65,49 @@ final class DiskProbe implements AutoCloseable {
         final Set<Object> devices = new HashSet<>();
         for (final Path directory : directories) {
             try {
-                if (devices.add(Files.getAttribute(directory, "unix:dev"))) {
+                final Object device = Files.getAttribute(directory, "unix:dev");
+                if (!devices.contains(device)) {
                     write(directory.resolve("probe"));
+                    devices.add(device);
                 }
             } catch (final IOException e) {
-                // A stream can just have been deleted. A failover does not help a full disk, because the copy has the
-                // same data.
-                if (!(e instanceof NoSuchFileException) && !SystemError.isDiskFull(e)) {
+                if (isFaultOfDisk(directory, e)) {
+                    error = FileCommitter.reason(e);
                     return;
                 }
             }
         }
+        error = "";
         hasPassed = true;
         isAwaited = false;
+    }
+
+    /** A stream can just have been deleted, and a directory can belong to another user or program. */
+    private static boolean isFaultOfDisk(final Path directory, final IOException e) {
+        return !(e instanceof NoSuchFileException
+                || e instanceof AccessDeniedException
+                || Files.isRegularFile(directory));
     }
 
     private static void write(final Path path) throws IOException {
         try (FileChannel file = StoreFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             StoreFiles.write(file, ByteBuffer.allocate(1), 0);
             StoreFiles.PLAIN.force(path, file);
+        } catch (final IOException e) {
+            // Neither a restart nor a failover helps a full disk, because the copy has the same data.
+            if (!SystemError.isDiskFull(e)) {
+                throw e;
+            }
         }
+    }
+
+    long awaitedNs() {
+        return awaitedNs;
+    }
+
+    /** Returns the error of the last attempt that has ended, without a path; or an empty text. */
+    String error() {
+        return error;
     }
 
     boolean isFailing() {

@@ -3,6 +3,7 @@ package io.venation.link.internal.site;
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.JournalControl;
 import io.venation.link.internal.Environment;
+import io.venation.link.internal.SiteView;
 import io.venation.link.internal.sink.Sink;
 import io.venation.link.internal.source.Source;
 import io.venation.link.internal.wire.Channel;
@@ -55,6 +56,9 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
     private volatile boolean mayCreateFirstStream;
     private volatile Map<String, String> unconnectedPeers = Map.of();
     private Departure departure = Departure.NONE;
+
+    /** Null before the first {@link #view}, and with an arbiter, which has its own. */
+    private DiskProbe probe;
 
     private long decidedNs;
 
@@ -193,6 +197,26 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
         return unconnectedPeers;
     }
 
+    /** Returns the facts for the health routes. Without an arbiter, only these calls drive the test of the disks, so call it at least twice a second. */
+    public SiteView view() {
+        if (arbitration == null) {
+            probe = probe == null ? new DiskProbe(env, Long.MAX_VALUE) : probe;
+            probe.doWork(streams.all(), env.clock().nanoTime());
+        }
+        final DiskProbe disks = arbitration == null ? probe : arbitration.probe;
+        final Map<String, Report> reports = new LinkedHashMap<>();
+        streams.all().forEach(stream -> reports.put(stream.name, stream.report()));
+        return new SiteView(
+                disks.awaitedNs(),
+                disks.error(),
+                reports,
+                links.stream()
+                        .map(link -> link.sink().reports())
+                        .map(exchange -> exchange == null ? Map.<String, Report>of() : exchange.received())
+                        .toList(),
+                arbitration == null ? SiteView.Membership.COMPLETE : arbitration.membership());
+    }
+
     /** Returns whether further turns before the close can let a member take over at once, and with all frames. */
     public boolean awaitsMembers() {
         return arbitration != null && arbitration.awaitsMembers();
@@ -285,7 +309,7 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
     /** Ends the connections to the peers, and releases the journals. Close the connections from the peers first. */
     @Override
     public void close() {
-        CloseHelper.close(ownership);
+        CloseHelper.closeAll(ownership, probe);
         streams.close();
         links.forEach(link -> link.sink().close());
         source.close();

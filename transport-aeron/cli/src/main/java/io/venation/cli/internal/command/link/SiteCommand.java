@@ -114,7 +114,7 @@ abstract class SiteCommand extends StorageCommand {
     }
 
     Agent prepare(final LinkAgent link, final PageServer page) throws IOException {
-        return page.watch(link);
+        return page.watch(link, link.site() == null ? null : link.site()::view);
     }
 
     private static Optional<Throwable> failureOf(final Site site) {

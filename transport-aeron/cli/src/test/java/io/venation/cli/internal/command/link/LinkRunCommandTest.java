@@ -224,7 +224,7 @@ final class LinkRunCommandTest {
         final JournalCommands a = new JournalCommands(folder.resolve("a/orders"));
         final JournalCommands b =
                 new JournalCommands(Files.createDirectories(folder.resolve("b")).resolve("orders"));
-        try (Threaded _ = start("a", "");
+        try (Threaded first = start("a", "");
                 Threaded _ = start("b")) {
             assertContains("this site is its original", a.out("create"));
             assertContains("has a stream already", a.error("create"));
@@ -239,7 +239,8 @@ final class LinkRunCommandTest {
             assertEquals(1, StatusJson.sum(a.status(), Metric.LINK_COPIES));
             assertContains("\"copies\":1", site.out("list --json").replace(" ", ""));
             for (final String name : List.of("a", "b")) {
-                assertEquals(List.of(200, 200), List.of(code(name, "/live"), code(name, "/ready")));
+                first.waitFor(() -> code(name, "/ready") == 200);
+                assertEquals(200, code(name, "/live"));
             }
 
             assertContains("add --yes", b.error("delete"));
