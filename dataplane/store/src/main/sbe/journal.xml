@@ -27,9 +27,9 @@
 
   <sbe:message name="SegmentHeader" id="1" blockLength="96" description="start of the first page of each file; zeroes fill the page. Also in the files gap-* (JournalGap)">
     <field name="magic" id="1" type="JournalMagic"/>
-    <field name="version" id="2" type="uint16" description="format of the journal, 1 to 3"/>
+    <field name="version" id="2" type="uint16" description="format of the segment, 1 to 3. The control file has 4"/>
     <field name="suite" id="3" type="uint8" description="as in the receipts"/>
-    <field name="reserved" id="4" type="uint8" description="0 in format 1. The content in format 2: 0 bytes, 1 messages. In the control file, hasMessages overrides it"/>
+    <field name="reserved" id="4" type="uint8" description="0 in format 1. The content in format 2: 0 bytes, 1 messages"/>
     <field name="segmentFrames" id="5" type="uint32" description="frames of a full segment"/>
     <field name="streamId" id="6" type="StreamId"/>
     <field name="firstSequence" id="7" type="uint64" description="sequence of the first frame, a multiple of segmentFrames"/>
@@ -40,7 +40,7 @@
     <field name="checksum" id="12" type="uint32" description="CRC32C of the bytes before it"/>
   </sbe:message>
   <sbe:message name="JournalControl" id="2" blockLength="512" description="positions, second page of the control file. The writer sets the second copy of a position last">
-    <field name="firstSequence" id="1" type="uint64" description="first kept frame"/>
+    <field name="reserved1" id="1" type="uint64" description="any value"/>
     <field name="damagedSequence" id="2" type="uint64" description="1 + sequence of a damaged frame that a reader has found, 0 if there is none"/>
     <field name="writtenBefore" id="3" type="uint64" description="next sequence"/>
     <field name="writtenHead" id="4" type="Digest" description="head of the receipt chain before it"/>
@@ -48,23 +48,23 @@
     <field name="durableBefore" id="6" type="uint64" description="all frames before this sequence are on disk"/>
     <field name="durableHead" id="7" type="Digest"/>
     <field name="durable" id="8" type="uint64"/>
-    <field name="isCopy" id="9" type="uint64" description="all bits set if the frames come from another site, 0 if they originate here; most bits decide"/>
+    <field name="reserved9" id="9" type="uint64" description="any value"/>
     <field name="refusedDatagrams" id="10" type="uint64" description="dropped by the processes that connect to other sites"/>
     <field name="damagedAgain" id="11" type="uint64" description="the same as damagedSequence; otherwise the disk has changed one of them"/>
-    <field name="requiredSites" id="12" type="uint64" description="a segment stays until it is durable at so many other sites; set by the last writer"/>
+    <field name="reserved12" id="12" type="uint64" description="any value"/>
     <field name="retentionMs" id="13" type="int64" description="time by which segments age, in ms since 1970; 0 before its first use"/>
     <field name="retentionUptimeMs" id="14" type="int64" description="monotonic clock of the system when retentionMs was set"/>
     <field name="checkpointMs" id="15" type="int64" description="retentionMs at the last checkpoint"/>
     <field name="checkpointClockMs" id="16" type="int64" description="clock of the system at the last checkpoint, in ms since 1970"/>
-    <field name="hasMessages" id="17" type="uint64" description="all bits set if the payloads contain messages; most bits decide"/>
-    <field name="isRewinding" id="18" type="uint64" description="all bits set while no segment may be deleted; most bits decide"/>
-    <field name="generation" id="19" type="uint64" description="of the last fork, 0 if there is none. For each bit, two of the three copies decide"/>
-    <field name="generation2" id="20" type="uint64"/>
-    <field name="generation3" id="21" type="uint64"/>
-    <field name="historyChecksum" id="22" type="int64" description="last four bytes of the history in the state, as a big-endian i32. Up to release 0.3.0, a count of its changes"/>
+    <field name="reserved17" id="17" type="uint64" description="any value"/>
+    <field name="isRewinding" id="18" type="uint64" description="all bits set while no segment may be deleted"/>
+    <field name="reserved19" id="19" type="uint64" description="any value"/>
+    <field name="reserved20" id="20" type="uint64" description="any value"/>
+    <field name="reserved21" id="21" type="uint64" description="any value"/>
+    <field name="reserved22" id="22" type="int64" description="any value"/>
     <field name="fileChanges" id="23" type="uint64" description="changes when readers must open their segments again"/>
-    <field name="stamp" id="24" type="uint64" description="commit of the state that this page describes; 0 while it changes"/>
-    <field name="stampCheck" id="25" type="uint64" description="complement of the stamp"/>
+    <field name="reserved24" id="24" type="uint64" description="any value"/>
+    <field name="reserved25" id="25" type="uint64" description="any value"/>
     <field name="scrubbedMs" id="26" type="int64" description="end of the last complete scrub, in ms since 1970; 0 if there was none"/>
     <field name="scrubSequence" id="27" type="uint64" description="frame at which the scrub continues"/>
     <field name="damagedSegments" id="28" type="uint64" description="segments that the scrub has found damaged, and not yet repaired"/>
@@ -79,6 +79,12 @@
     <field name="expiredEnd" id="37" type="uint64" description="first message that has not expired in the upper 48 bits, and a check of it and the epoch"/>
     <field name="expiryCheckedMs" id="38" type="int64" description="the retention has looked for messages from before this time, in ms since 1970"/>
     <field name="lastRetention" id="39" type="uint64" description="monotonic clock in ms when a process last applied limits in the upper 48 bits, and a hash of these limits"/>
+    <field name="stateCommit" id="40" type="int64" description="commit of the last state that is durable in both files; negative while that state is being written"/>
+    <field name="positionsTag" id="41" type="uint64" description="hash of the stream and of the generation to which both positions belong"/>
+    <field name="writtenCheck" id="42" type="uint64" description="hash of that tag and the written position"/>
+    <field name="durableCheck" id="43" type="uint64" description="hash of that tag and the durable position"/>
+    <field name="publications" id="44" type="uint64" description="changes when a holder of the lock has made the positions anew"/>
+    <field name="failedForce" id="45" type="uint64" description="all bits set from a failed force of a segment until its frames are written again"/>
   </sbe:message>
   <sbe:message name="PeerEntry" id="3" blockLength="512" description="state of the stream at another site, from the third page of the control file">
     <field name="name" id="1" type="PeerName"/>

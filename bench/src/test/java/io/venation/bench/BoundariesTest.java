@@ -41,7 +41,8 @@ import org.junit.jupiter.api.Test;
  * Imports do not.
  */
 final class BoundariesTest {
-    private static final Pattern WITHOUT_CYCLES = Pattern.compile("io/venation/link/internal/(site|replica|request)/");
+    private static final Pattern WITHOUT_CYCLES =
+            Pattern.compile("io/venation/(journal|link/internal/(site|replica|request))/");
 
     /** All packages in the order of the architecture. A package uses only packages before it, so there are no cycles. */
     private static final List<String> PACKAGES = List.of(

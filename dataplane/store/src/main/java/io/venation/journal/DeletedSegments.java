@@ -12,19 +12,19 @@ import java.util.concurrent.TimeUnit;
  * have deleted it. So a task checks each reader once a second, as long as there is one. Any thread.
  */
 final class DeletedSegments {
-    private static final Set<JournalReader> READERS = new HashSet<>();
+    private static final Set<Runnable> READERS = new HashSet<>();
     private static boolean isScheduled;
 
     private DeletedSegments() {}
 
-    static synchronized void watch(final JournalReader reader) {
+    static synchronized void watch(final Runnable reader) {
         READERS.add(reader);
         if (!isScheduled) {
             schedule();
         }
     }
 
-    static synchronized void forget(final JournalReader reader) {
+    static synchronized void forget(final Runnable reader) {
         READERS.remove(reader);
     }
 
@@ -35,13 +35,13 @@ final class DeletedSegments {
         }
     }
 
-    private static synchronized List<JournalReader> readers() {
+    private static synchronized List<Runnable> readers() {
         return List.copyOf(READERS);
     }
 
     private static void release() {
         try {
-            readers().forEach(JournalReader::releaseDeleted);
+            readers().forEach(Runnable::run);
         } finally {
             schedule();
         }

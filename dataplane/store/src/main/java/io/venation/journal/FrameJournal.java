@@ -4,7 +4,6 @@ import io.venation.frame.internal.OwnerThread;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.ChainPosition;
-import io.venation.journal.internal.ControlFile;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.JournalFork;
@@ -13,16 +12,17 @@ import io.venation.journal.internal.JournalLock;
 import io.venation.journal.internal.JournalSegment;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Refusals;
+import io.venation.journal.internal.SavedTail;
 import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.SegmentFormat;
 import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.Segments;
 import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlMap;
-import io.venation.journal.internal.state.JournalHistory;
 import io.venation.journal.internal.state.StateFiles;
 import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
@@ -35,8 +35,11 @@ import io.venation.store.internal.StoreLock;
 import io.venation.store.internal.SystemError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -93,9 +96,6 @@ public final class FrameJournal implements AutoCloseable {
     private boolean needsRecovery;
 
     private volatile boolean isClosed;
-
-    /** What the payloads contain. The control file has only a hint. */
-    private volatile StreamContent content;
 
     private Object lockKey;
 
@@ -196,17 +196,25 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     private void begin(final SiteState state) throws IOException {
-        lockKey = StoreFiles.fileKey(directory.resolve(StoreLock.NAME));
-        final SegmentHeader header = state.header;
         state.commit = 1;
-        StateFiles.write(directory, state, files); // first, because a control file alone would be that of an original
-        control = new JournalControl(ControlFile.create(directory, header, SegmentFormat.PACKED_BYTES, files));
-        content = control.content();
-        segments = new OpenSegments(directory, control, files);
+        StateFiles.write(directory, state, files);
+        attach();
         files.forceDirectory(directory);
-        position(header.firstSequence(), header.chainHead());
-        control.hints.describe(state);
+        position(state.end);
+        control.hints.describe(state.header, state.commit);
         ownEpoch = state.role().isCopy() ? null : state.epoch().id();
+    }
+
+    private void attach() throws IOException {
+        lockKey = StoreFiles.fileKey(directory.resolve(StoreLock.NAME));
+        if (!ControlMap.isAllocated(directory) && StateFiles.read(directory) != null) { // a store has such a file too
+            ControlMap.allocate(directory);
+        }
+        control = new JournalControl(directory);
+        if (!control.isWritable()) {
+            throw new AccessDeniedException(directory.resolve(ControlMap.NAME).toString());
+        }
+        segments = new OpenSegments(directory, control, files);
     }
 
     /**
@@ -248,9 +256,7 @@ public final class FrameJournal implements AutoCloseable {
             throws IOException {
         final FrameJournal journal = new FrameJournal(directory, kernels, clock, files);
         try {
-            journal.lockKey = StoreFiles.fileKey(directory.resolve(StoreLock.NAME));
-            journal.control = new JournalControl(TailRecovery.openControl(directory, files));
-            journal.segments = new OpenSegments(directory, journal.control, files);
+            journal.attach();
             journal.recover(purpose);
             journal.ownEpoch =
                     purpose == Purpose.WRITE ? journal.control.state().epoch().id() : null;
@@ -262,81 +268,93 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     private void recover(final Purpose purpose) throws IOException {
-        final boolean isHintCurrent = control.hints.generationHint()
-                >= JournalHistory.of(control.state()).generation();
         control.keeper.tryUpdate(_ -> {}, files);
         if (purpose == Purpose.WRITE && !control.state().isWritable()) {
             throw Refusals.notWritable(directory, control.state());
         }
         new JournalRewind(directory, control, kernels, files).settle();
-        final TailRecovery recovery = new TailRecovery(directory, control, kernels, files);
-        final ChainPosition known = recovery.knownEnd(isHintCurrent);
-        final long next = recovery.findNext(known.sequence());
-        content = control.content();
-        if (next < known.sequence()) {
-            control.keeper.update(
-                    state -> {
-                        state.end = known;
-                        state.hasMessages = content == StreamContent.MESSAGES;
-                    },
-                    files);
+        final JournalEnd end = JournalEnd.find(directory, control, kernels);
+        publishSegments(end);
+        if (end.lacksFrames()) {
+            control.keeper.update(state -> state.end = end.known(), files);
             if (purpose != Purpose.COPY
                     && !control.isCopy()) { // readers report these frames, and a repair can restore them
-                control.end(known);
-                control.damagedAgain(Math.max(next, control.first()));
+                control.file.publish(end.known());
+                control.damagedAgain(Math.max(end.next(), control.first()));
                 needsRecovery = true;
                 if (purpose == Purpose.WRITE) {
-                    throw Refusals.missing(directory, next, known.sequence());
+                    throw Refusals.missing(directory, end.next(), end.known().sequence());
                 }
                 return;
             }
         }
-        resume(recovery.continueAt(next, known));
+        resume(end);
         if (control.state().refillEnd > 0) {
-            try (GapRefill refill = new GapRefill(this, directory, kernels)) {
-                refill.run(files);
+            try (GapRefill refill =
+                    new GapRefill(directory, control, kernels, frame -> append(frame, SealedFrameLayout.LENGTH, 1))) {
+                refill.run();
+                force();
+                refill.finish(files);
             }
             assert owner.release();
         }
     }
 
+    /** Gives the pending segments before an end their final names, and deletes the files that have no valid header. */
+    private void publishSegments(final JournalEnd end) throws IOException {
+        final List<Long> firsts = end.segments();
+        SegmentFiles.delete(
+                directory, SegmentFiles.PREFIX, firsts.isEmpty() ? 0 : firsts.getFirst() + 1, Long.MAX_VALUE);
+        for (int i = 1; i < firsts.size(); i++) {
+            try (JournalSegment full = Segments.openToWrite(directory, control.file, firsts.get(i - 1));
+                    JournalSegment next = Segments.openPending(directory, control.file, firsts.get(i))) {
+                // the last writer may have failed to force them
+                full.rewrite(Math.clamp(end.durableEnd(), full.first, full.limit), full.limit);
+                full.force(files);
+                next.writeHeader(next.header(), control.file.format());
+                next.force(files);
+                next.publish(directory, files);
+            }
+        }
+    }
+
     /**
-     * Recovers a journal that has no writer, if a killed process, a loss of power or damage has left its control file behind. It changes no
-     * role.
+     * Takes the lock of a journal without a writer for a moment, unless its control file already shows the end of its segments. It
+     * finishes interrupted changes, and makes the positions anew. It changes no role, and does nothing if this user cannot write.
      *
      * @param directory of the journal.
      * @param kernels   of the calling thread.
      * @param clock     the current time.
-     * @return false if the control file hides frames, and this user cannot write it.
      * @throws IOException if the disk fails.
      */
-    public static boolean recover(final Path directory, final FrameKernels kernels, final EpochClock clock)
+    public static void recover(final Path directory, final FrameKernels kernels, final EpochClock clock)
             throws IOException {
-        if (!Files.isDirectory(directory) || hasWriter(directory)) {
-            return true;
-        }
-        try (JournalControl control = JournalControl.openOrNull(directory)) {
-            if (control == null && (!JournalDirectory.hasJournal(directory) || !Files.isWritable(directory))) {
-                return true;
-            }
-            if (control != null) {
-                final TailRecovery recovery = new TailRecovery(directory, control, kernels, StoreFiles.PLAIN);
-                if (!control.isWritable()) {
-                    return !recovery.hidesFrames() || hasWriter(directory);
-                }
-                if (recovery.isRecovered()) {
-                    return true;
-                }
-            }
+        if (!Files.isDirectory(directory) || hasWriter(directory) || !JournalDirectory.hasJournal(directory)) {
+            return;
         }
         try {
+            try (JournalControl control = JournalControl.openAsItIs(directory)) {
+                if (!control.isWritable() || isRecovered(directory, control, kernels)) {
+                    return;
+                }
+            }
             open(directory, kernels, clock, Purpose.RECOVER, StoreFiles.PLAIN).close();
-        } catch (final StoreException e) {
+        } catch (final StoreException | NoSuchFileException e) {
             if (!hasWriter(directory)) {
                 throw e;
             }
         }
-        return true;
+    }
+
+    private static boolean isRecovered(final Path directory, final JournalControl control, final FrameKernels kernels)
+            throws IOException {
+        final SiteState state = control.state();
+        final JournalEnd end = JournalEnd.find(directory, control, kernels);
+        return control.file.isAt(end.position(control.isCopy()))
+                && (!end.lacksFrames() || end.known().equals(state.end))
+                && control.hints.stateCommit() == state.commit
+                && state.refillEnd == 0
+                && !Files.exists(SavedTail.pendingPath(directory, control.generation()));
     }
 
     /** Returns whether a process has a journal open for writing: a writer or a sink. */
@@ -345,26 +363,34 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     /** Cuts off all data after the last frame, forces the rest, and continues there. */
-    private void resume(final ChainPosition end) throws IOException {
-        final long next = end.sequence();
+    private void resume(final JournalEnd end) throws IOException {
+        final long next = end.next();
+        if (end.chainHead() == null) {
+            throw new StoreException(
+                    directory,
+                    "the file of frame " + (next - 1)
+                            + " is damaged or missing. Keep this directory, and copy the stream into a new directory");
+        }
+        Segments.deletePending(directory, control.file);
+        JournalGap.delete(directory, next, Long.MAX_VALUE); // a killed process has not continued after the gap
+        if (next < control.first()) {
+            control.keeper.update(state -> state.first = next, files);
+        }
         final long own = control.header().segmentOf(next);
         final boolean hasOwn = next == 0 || Files.exists(SegmentFiles.path(directory, own));
         final long first = hasOwn ? own : control.header().segmentOf(next - 1); // the last segment can be full
         if (Files.exists(SegmentFiles.path(directory, first))) {
-            final JournalSegment segment = JournalSegment.openToWrite(directory, control.file, first);
+            final JournalSegment segment = Segments.openToWrite(directory, control.file, first);
             segments.resume(segment);
             segment.truncate(next);
             // the last writer may have failed to force them
-            segment.rewrite(Math.clamp(control.durable(), first, next), next);
+            segment.rewrite(Math.clamp(end.durableEnd(), first, next), next);
             segment.force(files);
         }
         files.forceDirectory(directory);
         control.hints.onFilesReplaced(); // a reader can have open a deleted file, with frames that were never durable
-        final boolean hasLostFrames = control.written() > next;
-        position(next, end.chainHead());
-        if (hasLostFrames) { // otherwise the next recovery could take their chain head for that of new frames
-            control.hints.force(files);
-        }
+        position(end.position(true));
+        control.hints.hasFailedForce(false);
     }
 
     /** Returns an epoch that begins at the end of this journal. All frames must be durable. */
@@ -389,7 +415,7 @@ public final class FrameJournal implements AutoCloseable {
     private void enter(final Lineage lineage, final boolean isCopy, final Consumer<SiteState> change)
             throws IOException {
         force();
-        epochs().enter(lineage, isCopy, content, change);
+        epochs().enter(lineage, isCopy, change);
     }
 
     private JournalEpochs epochs() {
@@ -458,7 +484,7 @@ public final class FrameJournal implements AutoCloseable {
      * @throws IOException    if the disk fails. Open the journal again.
      */
     public void declare(final StreamContent content) throws IOException {
-        if (Objects.requireNonNull(content, "content") == this.content) {
+        if (Objects.requireNonNull(content, "content") == control.content()) {
             return;
         }
         if (control.isContentDecided()) {
@@ -475,15 +501,10 @@ public final class FrameJournal implements AutoCloseable {
             if (Files.deleteIfExists(SegmentFiles.path(directory, next()))) { // it has only a header
                 files.forceDirectory(directory);
             }
-            if (control.file.format() == SegmentFormat.PADDED_BYTES) { // its readers would take messages for bytes
-                ControlFile.create(directory, control.header(), SegmentFormat.PACKED_BYTES, files)
-                        .close();
-            }
-            control.keeper.tryUpdate(state -> state.hasMessages = content == StreamContent.MESSAGES, files);
-            control.hints.content(content);
-            this.content = content;
+            final SegmentFormat format =
+                    content == StreamContent.BYTES ? SegmentFormat.PACKED_BYTES : SegmentFormat.PACKED_MESSAGES;
+            control.keeper.update(state -> state.format = format, files);
             control.hints.onFilesReplaced();
-            control.hints.force(files);
             needsRecovery = false;
         }
     }
@@ -524,19 +545,18 @@ public final class FrameJournal implements AutoCloseable {
             final boolean isEmpty = next() == control.first();
             JournalGap.write(
                     directory, next(), control.header().at(sequence, chainHead()), control.file.format(), files);
-            position(sequence, chainHead);
+            position(new ChainPosition(sequence, chainHead));
             if (isEmpty) {
-                control.keeper.first(sequence, files);
+                control.keeper.update(state -> state.first = sequence, files);
             }
             beginSegment(); // its header keeps the chain head
         }
     }
 
-    private void position(final long sequence, final Digest chainHead) {
-        chain.reset(sequence, chainHead);
+    private void position(final ChainPosition end) {
+        chain.reset(end.sequence(), end.chainHead());
         chain.head(head, 0);
-        control.written(sequence, head);
-        control.durable(sequence, head);
+        control.file.publish(end);
     }
 
     /**
@@ -564,7 +584,7 @@ public final class FrameJournal implements AutoCloseable {
         if (isClosed) {
             return ResultCode.CLOSED;
         }
-        if (needsRecovery || segments.isLost() || control.keeper.isOvertaken()) {
+        if (needsRecovery || segments.isLost() || control.file.isOvertaken()) {
             return ResultCode.DISK_FAILED;
         }
         try {
@@ -584,7 +604,7 @@ public final class FrameJournal implements AutoCloseable {
         }
         final JournalSegment segment = segments.last();
         final int length = (int) Math.min(JournalReader.BATCH_LIMIT, Math.min(count, segment.limit - next));
-        if (content == StreamContent.MESSAGES) {
+        if (control.content() == StreamContent.MESSAGES) {
             segments.allowBlocks(address, stride, length);
         }
         segment.append(next, address, stride, length);
@@ -595,13 +615,13 @@ public final class FrameJournal implements AutoCloseable {
         for (int i = 0; i < length; i++) {
             control.hints.time(next + i, nowMs, nowNs);
         }
-        control.written(next + length, head);
+        control.file.written(next + length, head);
         return length;
     }
 
     private void beginSegment() throws IOException {
         requireUsable(); // otherwise the next line could cut off a segment of another journal
-        control.keeper.restore(content); // the header must not take a damaged hint
+
         segments.begin(control.header().at(chain.length(), Digest.read(head, 0)));
     }
 
@@ -628,7 +648,7 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     /**
-     * Checks that the files are still in place, and repairs the hints in the control file. Call it about once a second. Any thread.
+     * Checks that the files are still in place, and repairs the state and the control file. Call it about once a second. Any thread.
      *
      * @throws StoreException if a file was deleted or replaced. Open the journal again.
      * @throws IOException    if the disk fails.
@@ -636,12 +656,11 @@ public final class FrameJournal implements AutoCloseable {
     public void check() throws IOException {
         synchronized (changeLock) {
             if (!isClosed) {
-                control.file.restore();
+                control.checkHints();
                 requireUsable();
                 StoreFiles.requireInPlace(directory.resolve(StoreLock.NAME), lockKey);
                 segments.requireInPlace();
-                control.keeper.restore(content);
-                control.checkHints();
+                control.file.restore();
             }
         }
     }
@@ -652,20 +671,18 @@ public final class FrameJournal implements AutoCloseable {
      * @throws IOException if the disk fails.
      */
     public void checkpoint() throws IOException {
-        final ChainPosition end = control.hints.durable.get();
+        final ChainPosition end = control.file.get(control.hints.durable);
         if (end.sequence() > control.state().end.sequence()) {
             final long generation = control.generation();
             final UUID epochId = control.state().epoch().id();
             final long watermark = Watermark.of(control);
             control.keeper.tryUpdate(
                     state -> {
-                        if (end.sequence() > state.end.sequence()
-                                && JournalHistory.of(state).generation() == generation) {
+                        if (end.sequence() > state.end.sequence() && state.history.generation() == generation) {
                             state.end = end;
                             if (state.epoch().id().equals(epochId)) {
                                 state.watermark = Math.max(state.watermark, watermark);
                             }
-                            state.hasMessages = content == StreamContent.MESSAGES;
                         }
                     },
                     files);
@@ -759,7 +776,7 @@ public final class FrameJournal implements AutoCloseable {
             if (stopAppends() && !needsRecovery) {
                 force();
                 segments.trim();
-                control.keeper.restore(content);
+                control.file.restore();
                 checkpoint();
             }
         } catch (final StoreException e) {

@@ -16,6 +16,7 @@ import io.venation.store.StoreException;
 import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Writes the frames after a gap again. A {@link GapMarker} has another receipt than the lost frame, so the receipt chain changes from
@@ -23,7 +24,9 @@ import java.nio.file.Path;
  * interruption, the next writer continues it. One thread, which has the lock of the journal.
  */
 final class GapRefill implements AutoCloseable {
-    private final FrameJournal journal;
+    /** Appends the sealed frame at an address, and returns a negative code if it cannot. */
+    private final LongUnaryOperator journal;
+
     private final JournalControl control;
     private final Path directory;
     private final Path tail;
@@ -31,24 +34,28 @@ final class GapRefill implements AutoCloseable {
     private final FrameSealer sealer;
     private final LazyMemory marker = new LazyMemory(SealedFrameLayout.STRIDE);
 
-    GapRefill(final FrameJournal journal, final Path directory, final FrameKernels kernels) {
+    GapRefill(
+            final Path directory,
+            final JournalControl control,
+            final FrameKernels kernels,
+            final LongUnaryOperator journal) {
         this.journal = journal;
         this.directory = directory;
         this.kernels = kernels;
-        control = journal.control();
+        this.control = control;
         tail = SavedTail.path(directory, control.generation());
-        sealer = new FrameSealer(kernels, journal.suite(), true);
+        sealer = new FrameSealer(kernels, control.header().suite(), true);
     }
 
-    void run(final StoreFiles files) throws IOException {
+    void run() throws IOException {
         final long end = control.state().refillEnd;
         try (JournalReader saved = new JournalReader(tail, control, kernels)) {
-            while (journal.next() < end) {
-                long intact = journal.next();
+            while (control.written() < end) {
+                long intact = control.written();
                 while (intact < end && !saved.readIntact(intact)) {
                     intact++;
                 }
-                if (intact > journal.next()) {
+                if (intact > control.written()) {
                     appendMarkers(intact, intact < end ? saved.address() + SealedFrameLayout.FRAME_OFFSET : 0);
                 }
                 if (intact < end) {
@@ -56,11 +63,14 @@ final class GapRefill implements AutoCloseable {
                 }
             }
         }
-        journal.force();
+    }
+
+    /** Ends the refill, after its frames have become durable. */
+    void finish(final StoreFiles files) throws IOException {
         control.keeper.update(
                 state -> {
                     state.refillEnd = 0;
-                    state.end = control.hints.durable.get();
+                    state.end = control.file.get(control.hints.durable);
                 },
                 files);
         SavedTail.delete(tail);
@@ -76,25 +86,25 @@ final class GapRefill implements AutoCloseable {
                         + (end - last.sequence())
                                 * (control.hasBlocks() ? BlockLayout.COUNT_LIMIT : MessageLayout.COUNT_LIMIT)
                 : MessageLayout.firstNumber(nextFrame);
-        while (journal.next() < end) {
+        while (control.written() < end) {
             int length = LatticeFrame.LENGTH;
             if (hasMessages) {
                 MessageLayout.writeUnfinished(
                         payload, new StreamEnd(end, number, last.position(), last.timeMs()), nextFrame);
-                if (journal.next() == end - 1) { // a lost frame can have been a note
+                if (control.written() == end - 1) { // a lost frame can have been a note
                     length = NoteLayout.writePossible(payload, "`venation link gap` has given up damaged frames");
                 }
             } else {
-                length = GapMarker.writeText(payload, control.header().streamId(), journal.next());
+                length = GapMarker.writeText(payload, control.header().streamId(), control.written());
             }
-            sealer.seal(marker.address(), SealedFrameLayout.STRIDE, 1, journal.next(), new int[] {length});
+            sealer.seal(marker.address(), SealedFrameLayout.STRIDE, 1, control.written(), new int[] {length});
             append(marker.address());
         }
     }
 
     private StreamEnd lastEnd() throws IOException {
         try (JournalReader reader = new JournalReader(directory, control, kernels)) {
-            for (long sequence = journal.next() - 1; sequence >= control.first(); sequence--) {
+            for (long sequence = control.written() - 1; sequence >= control.first(); sequence--) {
                 if (reader.readIntact(sequence)) {
                     return StreamEnd.after(reader.address() + SealedFrameLayout.FRAME_OFFSET, sequence);
                 }
@@ -104,7 +114,7 @@ final class GapRefill implements AutoCloseable {
     }
 
     private void append(final long address) throws StoreException {
-        if (journal.append(address, SealedFrameLayout.LENGTH, 1) < 0) {
+        if (journal.applyAsLong(address) < 0) {
             throw new StoreException(
                     directory,
                     "the disk is full or fails while the frames after a gap are written again. Then continue: venation link verify "

@@ -1,6 +1,5 @@
 package io.venation.journal;
 
-import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.ControlFile;
@@ -11,6 +10,7 @@ import io.venation.journal.internal.JournalView;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.Refusals;
 import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.SegmentFormat;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamContent;
@@ -19,8 +19,8 @@ import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.journal.internal.control.ControlPosition;
 import io.venation.journal.internal.control.ControlSignal;
+import io.venation.journal.internal.state.StateFiles;
 import io.venation.journal.internal.state.StateKeeper;
-import io.venation.nativehash.internal.Futex;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
 import io.venation.store.internal.StoreFiles;
@@ -30,7 +30,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
-import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
@@ -39,8 +38,8 @@ import org.agrona.concurrent.SystemNanoClock;
  * <p>The writer of the journal sets the positions and the times. The process that connects to other sites sets the
  * entries of the peers. Any thread may read.
  *
- * <p>The file has no checksum. So it contains only hints: each value that a decision needs is compared with the
- * {@linkplain #state() state}, the segments or a proof.
+ * <p>The file is only a cache. The {@linkplain #state() state} and the segments are the truth, and each value that a decision needs
+ * has a check.
  *
  * <p>A thread of any process can sleep until a position changes. It waits on a futex: the lower half of that position.
  */
@@ -67,85 +66,100 @@ public final class JournalControl implements JournalView, AutoCloseable {
     public final ControlMap hints;
     final StateKeeper keeper;
     final PeerTable peers;
-    private long hiddenFrom = NOT_DAMAGED;
+    private final Path directory;
 
-    JournalControl(final ControlFile file) {
-        this.file = file;
+    JournalControl(final Path directory) throws IOException {
+        this.directory = directory;
+        file = new ControlFile(directory);
         hints = file.hints;
         keeper = file.keeper;
         peers = new PeerTable(hints, this);
     }
 
-    /** Maps the file. Returns null if it is missing or damaged. */
-    static JournalControl openOrNull(final Path directory) throws IOException {
-        final ControlFile file = ControlFile.openOrNull(directory);
-        return file == null ? null : new JournalControl(file);
-    }
-
     /**
-     * Maps the file of an existing journal. If the journal has no writer, it is {@linkplain FrameJournal#recover recovered} first.
+     * Opens an existing journal for reading. If it has no writer, this method finds its end in the segments. It takes no lock, and
+     * changes neither the state nor a segment.
      *
      * @param directory of the journal.
      * @return the control file.
-     * @throws IOException if the directory contains no journal, or the file is damaged.
+     * @throws IOException if the directory contains no journal, or its state is damaged.
      */
     public static JournalControl open(final Path directory) throws IOException {
-        final boolean isComplete = recover(directory);
         final JournalControl control = openAsItIs(directory);
-        control.hiddenFrom = isComplete ? NOT_DAMAGED : control.readable();
-        return control;
+        try {
+            control.findEnd();
+            return control;
+        } catch (final IOException | RuntimeException e) {
+            control.close();
+            throw e;
+        }
     }
 
-    /** Returns false if the control file still hides frames. */
-    private static boolean recover(final Path directory) throws IOException {
-        final FrameKernels kernels = Kernels.select();
-        try {
-            return FrameJournal.recover(directory, kernels, SystemEpochClock.INSTANCE);
-        } catch (final IOException e) { // the intact frames stay readable, and a check of the journal reports the cause
-            try (JournalControl left = openOrNull(directory)) {
-                if (left == null) {
-                    throw e;
-                }
-                return left.durable() == left.written()
-                        && !new TailRecovery(directory, left, kernels, StoreFiles.PLAIN).hidesFrames();
+    /** Does the same without a look at the segments, for a caller that decides nothing by the positions. */
+    public static JournalControl openAsItIs(final Path directory) throws IOException {
+        if (!ControlMap.isAllocated(directory)) {
+            if (!JournalDirectory.hasJournal(directory) || StateFiles.read(directory) == null) {
+                throw Refusals.noJournal(directory);
+            }
+            if (JournalLock.hasWriter(directory)) {
+                throw new StoreException(
+                        directory, "its control file is damaged. Repair it: venation link verify " + directory);
+            }
+            try {
+                ControlMap.allocate(directory);
+            } catch (final IOException _) {
+                // the disk is read-only or full, and a private cache suffices for reading
             }
         }
+        return new JournalControl(directory);
     }
 
     /**
-     * Recovers the journal if this file hides frames of a writer that has ended. That happens if the file was replaced under the writer.
-     * A reader at the end of the journal calls this method about once a second.
+     * Looks for frames that a writer has left after the positions in this file. A reader at the end of the journal calls this method
+     * about once a second.
      *
-     * @param directory of the journal.
-     * @return whether there were such frames. They are readable now, unless {@link #hiddenFrom()} names them.
+     * @return whether {@link #readable()} has changed.
      * @throws IOException if the directory was deleted or replaced, or the disk fails.
      */
-    public boolean recoverHidden(final Path directory) throws IOException {
+    public boolean refresh() throws IOException {
         requireInPlace();
-        if (JournalLock.hasWriter(directory)
-                || !new TailRecovery(directory, this, Kernels.select(), StoreFiles.PLAIN).hidesFrames()) {
-            return false;
-        }
         final long readable = readable();
-        hiddenFrom = recover(directory) ? NOT_DAMAGED : readable();
-        return readable() != readable || hiddenFrom != NOT_DAMAGED;
+        findEnd();
+        return readable() != readable;
     }
 
-    /** Returns the first frame that the file hides, if it could not be repaired. Otherwise returns {@link #NOT_DAMAGED}. */
-    public long hiddenFrom() {
-        return hiddenFrom == readable() ? hiddenFrom : NOT_DAMAGED;
-    }
-
-    /** Does the same as {@link #open} without a recovery, for a caller that decides nothing by the positions. */
-    public static JournalControl openAsItIs(final Path directory) throws IOException {
-        final JournalControl control = openOrNull(directory);
-        if (control == null) {
-            throw JournalDirectory.hasJournal(directory)
-                    ? new StoreException(
-                            directory, "its control file is damaged. Repair it: venation link verify " + directory)
-                    : Refusals.noJournal(directory);
+    private void findEnd() throws IOException {
+        if (hints.durable.isOwn() || JournalLock.hasWriter(directory)) {
+            return;
         }
-        return control;
+        reloadState();
+        final ControlFile.Version version = file.version();
+        ControlFile.Found found;
+        try {
+            final JournalEnd end = JournalEnd.find(directory, this, Kernels.select());
+            final ChainPosition position = end.position(isCopy());
+            if (file.isAt(position) && end.known().sequence() <= Math.max(position.sequence(), expectedEnd())) {
+                return;
+            }
+            end.force(directory, this);
+            found = new ControlFile.Found(position, Math.max(end.known().sequence(), expectedEnd()), null);
+        } catch (final IOException e) { // the frames that are known to be durable stay readable
+            found = new ControlFile.Found(JournalEnd.known(this), 0, e);
+        }
+        if (!JournalLock.hasWriter(directory)) {
+            file.assume(found, version);
+        }
+    }
+
+    /** Returns why the frames after {@link #readable()} cannot be read before a recovery, or null if there are none. */
+    public IOException endProblem() {
+        final ControlFile.Found found = file.found();
+        return found == null ? null : found.problem();
+    }
+
+    @Override
+    public ControlFile file() {
+        return file;
     }
 
     /** Returns the trusted state, for the link's own classes. Allocates nothing while it is unchanged. */
@@ -161,7 +175,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
     }
 
     /**
-     * Changes the state durably, and repairs its files and the hints. Any thread of any process.
+     * Changes the state durably, and repairs its files. Any thread of any process.
      *
      * @param change gets the latest state.
      * @return the new state.
@@ -171,9 +185,10 @@ public final class JournalControl implements JournalView, AutoCloseable {
         return keeper.update(change, StoreFiles.PLAIN);
     }
 
-    /** Repairs the files of the state, and the hints that do not belong to the writer. Call it about once a second. */
+    /** Repairs the files of the state, and the length of this one. Call it about once a second. */
     public void checkHints() throws IOException {
-        file.restore();
+        requireInPlace();
+        ControlMap.allocate(directory);
         keeper.repair();
     }
 
@@ -255,10 +270,10 @@ public final class JournalControl implements JournalView, AutoCloseable {
     /**
      * Returns what the payloads contain. The writer sets it before the first frame, so read the position first.
      *
-     * @return {@link StreamContent#BYTES} unless a writer has {@linkplain FrameJournal#declare declared} messages.
+     * @return {@link StreamContent#BYTES} unless a writer has declared messages.
      */
     public StreamContent content() {
-        return keeper.hasMessages() ? StreamContent.MESSAGES : StreamContent.BYTES;
+        return file.format().content;
     }
 
     /**
@@ -276,7 +291,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
      * @return false if it has never had a block.
      */
     public boolean hasBlocks() {
-        return file.hasBlocks();
+        return file.format() == SegmentFormat.PACKED_BLOCKS;
     }
 
     /**
@@ -286,7 +301,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
      */
     @Override
     public long generation() {
-        return keeper.generation();
+        return state().history.generation();
     }
 
     /** Makes all values durable. */
@@ -299,8 +314,9 @@ public final class JournalControl implements JournalView, AutoCloseable {
      *
      * @return ≥ 0.
      */
+    @Override
     public long first() {
-        return keeper.first();
+        return state().first;
     }
 
     /**
@@ -310,7 +326,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
      */
     @Override
     public long written() {
-        return hints.written.sequence();
+        return file.sequence(hints.written);
     }
 
     /**
@@ -320,7 +336,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
      */
     @Override
     public long durable() {
-        return hints.durable.sequence();
+        return file.sequence(hints.durable);
     }
 
     /**
@@ -330,7 +346,8 @@ public final class JournalControl implements JournalView, AutoCloseable {
      */
     public long expectedEnd() {
         final SiteState state = state();
-        return Math.max(state.end.sequence(), state.refillEnd);
+        final ControlFile.Found found = file.found();
+        return Math.max(Math.max(state.end.sequence(), state.refillEnd), found == null ? 0 : found.expected());
     }
 
     /**
@@ -406,7 +423,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
      * @return the position, or null if the writer was killed while it changed the position.
      */
     public Position writtenPosition() {
-        return Position.of(hints.written.get());
+        return Position.of(file.get(hints.written));
     }
 
     /**
@@ -415,7 +432,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
      * @return the position, or null if the writer was killed while it changed the position.
      */
     public Position durablePosition() {
-        return Position.of(hints.durable.get());
+        return Position.of(file.get(hints.durable));
     }
 
     /**
@@ -425,7 +442,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
      * @return the sequence of the next frame, or -1 if another thread is changing the position.
      */
     public long copyDurable(final byte[] head) {
-        return hints.durable.copy(head);
+        return file.copy(hints.durable, head);
     }
 
     /**
@@ -435,27 +452,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
      * @return the sequence of the next frame, or -1 if another thread is changing the position.
      */
     public long copyReadable(final byte[] head) {
-        return isCopy() ? hints.written.copy(head) : copyDurable(head);
-    }
-
-    /** Sets the written and the durable position. */
-    void end(final ChainPosition end) {
-        final byte[] head = end.chainHead().toBytes();
-        written(end.sequence(), head);
-        durable(end.sequence(), head);
-    }
-
-    void written(final long sequence, final byte[] head) {
-        hints.written.set(sequence, head);
-        if (isCopy()) {
-            Futex.wake(hints.written.wordAddress());
-        }
-    }
-
-    void durable(final long sequence, final byte[] head) {
-        hints.durable.set(sequence, head);
-        Futex.wake(hints.durable.wordAddress());
-        hints.signal.send(ControlSignal.Change.DURABLE);
+        return isCopy() ? file.copy(hints.written, head) : copyDurable(head);
     }
 
     /**
@@ -556,7 +553,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
     }
 
     /**
-     * Keeps each segment until it is durable at a number of other sites, whatever the {@link Retention} of any process is. A
+     * Keeps each segment until it is durable at a number of other sites, whatever the {@code Retention} of any process is. A
      * new site begins at the first kept frame, so {@link #replicated} would otherwise include frames that exist nowhere.
      *
      * @param count of sites, 0..{@value #PEER_LIMIT}. It applies until the next call. A copy ignores it. While the stream {@linkplain
@@ -567,7 +564,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
         try {
             if (state().requiredSites != count || state().followsSet != followsSet) {
                 final long reached = Watermark.of(this);
-                keeper.tryUpdate(
+                keeper.update(
                         state -> {
                             state.requiredSites = count;
                             state.followsSet = followsSet;
@@ -578,7 +575,6 @@ public final class JournalControl implements JournalView, AutoCloseable {
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-        hints.requiredSitesHint(count);
     }
 
     /**
@@ -608,8 +604,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
      */
     long deletable() {
         final SiteState state = state();
-        final int hint = hints.requiredSitesHint(); // a full disk can have refused the state
-        final int count = hint > state.requiredSites ? hint : state.countedSites();
+        final int count = state.countedSites();
         final long last = hints.isRewinding() ? 0 : durable() - 1;
         final long end = isCopy()
                 ? last

@@ -11,7 +11,6 @@ import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.StreamEpoch;
-import io.venation.journal.internal.state.JournalHistory;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
 import io.venation.store.internal.StoreFiles;
@@ -51,7 +50,7 @@ final class JournalEpochs {
                 new JournalRewind(directory, control, kernels, files).atEnd(id).messageNumber();
         return control.state()
                 .epoch()
-                .next(id, control.hints.durable.get(), number < 0 ? control.written() : number, cause);
+                .next(id, control.file.get(control.hints.durable), number < 0 ? control.written() : number, cause);
     }
 
     /** Returns an id that depends on the end of the journal, the time, the process and the files of this site. */
@@ -99,9 +98,7 @@ final class JournalEpochs {
     }
 
     /** Takes a role in the last epoch of a lineage. Records a fork if that epoch replaces frames that the disk has lost. */
-    void enter(
-            final Lineage lineage, final boolean isCopy, final StreamContent content, final Consumer<SiteState> change)
-            throws IOException {
+    void enter(final Lineage lineage, final boolean isCopy, final Consumer<SiteState> change) throws IOException {
         final SiteState before = control.state();
         final boolean replacesMissing = control.written() < before.end.sequence()
                 && before.lineage.fork(lineage, StreamEpoch::sequence) < before.end.sequence();
@@ -112,20 +109,23 @@ final class JournalEpochs {
         control.keeper.update(
                 state -> {
                     if (!state.epoch().id().equals(lineage.last().id())) {
-                        JournalHistory.enter(
-                                state,
+                        state.enter(
                                 lineage,
                                 !isCopy,
                                 fork == null
                                         ? null
-                                        : fork.entry(control.hints.durable.get().chainHead()));
+                                        : fork.entry(control.file
+                                                .get(control.hints.durable)
+                                                .chainHead()));
                     } else if (isCopy) {
                         state.apply(new SiteRole.Follow());
                     }
                     change.accept(state);
                 },
                 files);
-        control.keeper.restore(content);
+        if (fork != null) {
+            control.file.publish(control.state().end);
+        }
         if (fork != null || !isCopy) {
             control.hints.force(files);
         }

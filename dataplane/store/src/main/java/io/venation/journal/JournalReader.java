@@ -6,10 +6,12 @@ import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.JournalSegment;
+import io.venation.journal.internal.JournalView;
 import io.venation.journal.internal.LazyMemory;
 import io.venation.journal.internal.MemoryRanges;
 import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.Segments;
 import io.venation.journal.internal.UnprovenReceipts;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.receipt.Digest;
@@ -38,12 +40,13 @@ public final class JournalReader implements AutoCloseable {
     public static final int NOT_KEPT = -1;
 
     private final Path directory;
-    private final JournalControl control;
+    private final JournalView control;
     private final SegmentHeader header;
     private final LazyMemory frames = new LazyMemory(BATCH_LIMIT * SealedFrameLayout.LENGTH);
     private final LazyMemory receipts = new LazyMemory(ReceiptIds.MAX_COUNT * ReceiptLayout.LENGTH);
     private final ReceiptChain chain;
     private final FrameVerifier verifier;
+    private final Runnable releaser = this::releaseDeleted;
 
     /** Frames that replace those in the files, until a {@code JournalRepair} has proven them. */
     private final UnprovenReceipts unproven;
@@ -66,13 +69,13 @@ public final class JournalReader implements AutoCloseable {
      * @param control   its control file, which the caller closes after this reader.
      * @param kernels   of the calling thread.
      */
-    public JournalReader(final Path directory, final JournalControl control, final FrameKernels kernels) {
+    public JournalReader(final Path directory, final JournalView control, final FrameKernels kernels) {
         this(directory, control, kernels, new UnprovenReceipts());
     }
 
     public JournalReader(
             final Path directory,
-            final JournalControl control,
+            final JournalView control,
             final FrameKernels kernels,
             final UnprovenReceipts repair) {
         unproven = repair;
@@ -87,7 +90,7 @@ public final class JournalReader implements AutoCloseable {
      * Copies adjacent frames into the memory of this reader.
      *
      * @param sequence of the first frame, ≥ 0.
-     * @param end      sequence after the last wanted frame, up to {@link JournalControl#written()}.
+     * @param end      sequence after the last wanted frame, up to {@link JournalView#written()}.
      * @return the number of frames, at most {@link #BATCH_LIMIT}; 0 if {@code sequence} is not below {@code end}; or
      *     {@link #NOT_KEPT}.
      * @throws IOException if the disk fails.
@@ -100,7 +103,7 @@ public final class JournalReader implements AutoCloseable {
      * Copies adjacent frames into the memory of the caller.
      *
      * @param sequence of the first frame, ≥ 0.
-     * @param end      sequence after the last wanted frame, up to {@link JournalControl#written()}.
+     * @param end      sequence after the last wanted frame, up to {@link JournalView#written()}.
      * @param address  for the first sealed frame. The memory must have room for the wanted frames, or for {@link #BATCH_LIMIT}.
      * @param stride   bytes from one frame to the next, ≥ {@link SealedFrameLayout#LENGTH}.
      * @return as {@link #read(long, long)} does.
@@ -178,7 +181,7 @@ public final class JournalReader implements AutoCloseable {
      * Finds the next kept frame after missing ones.
      *
      * @param sequence of a frame that is not kept.
-     * @return the first sequence of the next segment, or {@link JournalControl#written()} if there is none.
+     * @return the first sequence of the next segment, or {@link JournalView#written()} if there is none.
      * @throws IOException if the directory cannot be read.
      */
     public long nextKept(final long sequence) throws IOException {
@@ -266,14 +269,14 @@ public final class JournalReader implements AutoCloseable {
         }
         closeSegment();
         try {
-            segment = JournalSegment.openToRead(directory, control.file, firstSequence);
+            segment = Segments.openToRead(directory, control.file(), firstSequence);
         } catch (final NoSuchFileException e) {
             return false;
         }
         // The files of the simulator belong to its one thread.
         if (!isWatched && directory.getFileSystem().equals(FileSystems.getDefault())) {
             isWatched = true;
-            DeletedSegments.watch(this);
+            DeletedSegments.watch(releaser);
         }
         return true;
     }
@@ -288,14 +291,14 @@ public final class JournalReader implements AutoCloseable {
 
     private boolean isOutdated() {
         try {
-            return fileChanges != control.hints.fileChanges();
+            return fileChanges != control.file().hints.fileChanges();
         } catch (final IllegalStateException _) { // the control file was closed before this reader
             return true;
         }
     }
 
     private void noticeChanges() {
-        final long changes = control.hints.fileChanges();
+        final long changes = control.file().hints.fileChanges();
         if (fileChanges != changes) {
             fileChanges = changes;
             reopen();
@@ -316,7 +319,7 @@ public final class JournalReader implements AutoCloseable {
     /**
      * Returns the head of the receipt chain before a frame.
      *
-     * @param sequence of the frame, up to {@link JournalControl#written()}.
+     * @param sequence of the frame, up to {@link JournalView#written()}.
      * @return the head, or null if the frames before it are not kept.
      * @throws IOException if the disk fails.
      */
@@ -329,7 +332,7 @@ public final class JournalReader implements AutoCloseable {
      * Copies the head of the receipt chain before a frame. If the calls have ascending sequences, each receipt is read
      * once, and nothing is allocated between segments.
      *
-     * @param sequence of the frame, up to {@link JournalControl#written()}.
+     * @param sequence of the frame, up to {@link JournalView#written()}.
      * @param head     receives 32 bytes.
      * @return false if the frames before it are not kept.
      * @throws IOException if the disk fails.
@@ -417,7 +420,7 @@ public final class JournalReader implements AutoCloseable {
      * Copies the receipts of adjacent frames into the memory of this reader.
      *
      * @param sequence of the first frame, ≥ 0.
-     * @param end      sequence after the last wanted frame, up to {@link JournalControl#written()}.
+     * @param end      sequence after the last wanted frame, up to {@link JournalView#written()}.
      * @return the number of receipts, at most {@link ReceiptIds#MAX_COUNT}; or {@link #NOT_KEPT} if one is missing.
      * @throws IOException if the disk fails.
      */
@@ -447,7 +450,7 @@ public final class JournalReader implements AutoCloseable {
         closeSegment();
         if (isWatched) {
             isWatched = false;
-            DeletedSegments.forget(this);
+            DeletedSegments.forget(releaser);
         }
         frames.free();
         receipts.free();

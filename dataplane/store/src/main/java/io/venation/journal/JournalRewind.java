@@ -9,6 +9,7 @@ import io.venation.journal.internal.JournalSegment;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SavedTail;
 import io.venation.journal.internal.SegmentFiles;
+import io.venation.journal.internal.Segments;
 import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.state.JournalHistory;
 import io.venation.message.internal.MessageLayout;
@@ -32,8 +33,8 @@ import java.util.UUID;
  *
  * <ol>
  *   <li>Save the tail under a pending name.
- *   <li>Record the fork and the new epoch in the state. This step commits the rewind.
- *   <li>Lower the positions, and raise the generation.
+ *   <li>Record the fork and the new epoch in the state. This step commits the rewind, and raises the generation.
+ *   <li>Make the positions anew.
  *   <li>Remove frames and signatures.
  *   <li>Give the tail its final name.
  * </ol>
@@ -91,7 +92,7 @@ final class JournalRewind {
                     files);
             control.keeper.update(
                     state -> {
-                        JournalHistory.enter(state, lineage, refillEnd > 0, fork.entry(head));
+                        state.enter(lineage, refillEnd > 0, fork.entry(head));
                         state.refillEnd = refillEnd;
                     },
                     files);
@@ -150,7 +151,7 @@ final class JournalRewind {
 
     /** Skips the generations of existing tails, because a journal can have lost its records of forks. */
     private long nextGeneration() {
-        long generation = Math.max(JournalHistory.of(control.state()).generation(), control.generation()) + 1;
+        long generation = control.generation() + 1;
         while (Files.exists(SavedTail.path(directory, generation), LinkOption.NOFOLLOW_LINKS)) {
             generation++;
         }
@@ -159,26 +160,21 @@ final class JournalRewind {
 
     /** Finishes a committed rewind, and removes the files of any other one. Force the directory before the next append. */
     void settle() throws IOException {
-        final JournalHistory history = JournalHistory.of(control.reloadState());
+        final JournalHistory history = control.reloadState().history;
         final long generation = history.generation();
         final Path pending = SavedTail.pendingPath(directory, generation);
         if (generation > 0 && Files.exists(pending)) {
             control.keeper.update(_ -> {}, files); // the last writer may have failed to force the state
-            publish(history.lastFork(), generation);
+            publish(history.lastFork());
             truncate(history.lastFork().sequence(), pending);
             Files.move(pending, SavedTail.path(directory, generation), StandardCopyOption.ATOMIC_MOVE);
         }
-        control.hints.generation(
-                control.state().commit > 0
-                        ? generation
-                        : Math.max(control.generation(), generation)); // the control file can be new
         SavedTail.delete(SavedTail.pendingPath(directory, nextGeneration()));
         control.hints.isRewinding(false);
     }
 
-    private void publish(final ChainPosition fork, final long generation) throws IOException {
-        control.end(fork);
-        control.hints.generation(generation); // a reader that sees it also sees the lower positions
+    private void publish(final ChainPosition fork) throws IOException {
+        control.file.publish(fork);
         control.peers.resetBeyond(fork.sequence());
         if (control.damaged() >= fork.sequence()) {
             control.damaged(JournalControl.NOT_DAMAGED);
@@ -192,7 +188,7 @@ final class JournalRewind {
         SegmentFiles.delete(directory, SegmentFiles.HEADS_PREFIX, first + 1, Long.MAX_VALUE);
         JournalGap.delete(directory, fork, Long.MAX_VALUE);
         if (Files.exists(SegmentFiles.path(directory, first))) {
-            try (JournalSegment segment = JournalSegment.openToWrite(directory, control.file, first)) {
+            try (JournalSegment segment = Segments.openToWrite(directory, control.file, first)) {
                 segment.truncate(fork);
                 segment.force(files);
             }

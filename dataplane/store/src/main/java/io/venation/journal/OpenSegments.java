@@ -6,6 +6,7 @@ import io.venation.hashing.Kernels;
 import io.venation.journal.internal.JournalSegment;
 import io.venation.journal.internal.SegmentFormat;
 import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.Segments;
 import io.venation.journal.internal.Timing;
 import io.venation.journal.internal.ZeroedSpace;
 import io.venation.message.internal.MessageLayout;
@@ -94,13 +95,13 @@ final class OpenSegments implements AutoCloseable {
     void begin(final SegmentHeader header) throws IOException {
         if (last == null || control.file.format() == SegmentFormat.PADDED_BYTES) {
             finish();
-            resume(JournalSegment.create(directory, control.file, header, files));
+            resume(Segments.create(directory, control.file, header, files));
             return;
         }
         if (mustWait()) {
             catchUp();
         }
-        last = JournalSegment.createPending(directory, control.file, header);
+        last = Segments.createPending(directory, control.file, header);
         pending.add(new Pending(last, header));
     }
 
@@ -111,7 +112,9 @@ final class OpenSegments implements AutoCloseable {
     void allowBlocks(final long address, final long stride, final int count) throws IOException {
         for (int i = 0; i < count && last != withBlocks; i++) {
             if (MessageLayout.isBlock(address + i * stride + SealedFrameLayout.FRAME_OFFSET)) {
-                control.file.allowBlocks(files);
+                if (!control.hasBlocks()) {
+                    control.keeper.update(state -> state.format = SegmentFormat.PACKED_BLOCKS, files);
+                }
                 final SegmentHeader header = last.header();
                 if (header != null) { // the next force includes it
                     last.writeHeader(header, SegmentFormat.PACKED_BLOCKS);
@@ -160,10 +163,10 @@ final class OpenSegments implements AutoCloseable {
                 return 0;
             }
             final long durable = control.durable();
-            long end = control.hints.written.copy(forcedHead);
+            long end = control.file.copy(control.hints.written, forcedHead);
             while (end < 0) {
                 Thread.onSpinWait();
-                end = control.hints.written.copy(forcedHead);
+                end = control.file.copy(control.hints.written, forcedHead);
             }
             if (end == durable) {
                 return 0;
@@ -175,7 +178,7 @@ final class OpenSegments implements AutoCloseable {
                 pending.get(isPending ? 1 : 0).header.chainHead().write(forcedHead, 0);
             }
             force(segment, durable, end);
-            control.durable(end, forcedHead);
+            control.file.durable(end, forcedHead);
             return end - durable;
         } finally {
             lock.unlock();
@@ -205,6 +208,9 @@ final class OpenSegments implements AutoCloseable {
             }
             forcedBytes = bytes;
             isDurable = true;
+            if (hasFailed) {
+                control.hints.hasFailedForce(false);
+            }
         } finally {
             hasFailed = !isDurable;
         }
@@ -262,7 +268,7 @@ final class OpenSegments implements AutoCloseable {
 
     /** Returns false if another writer can have continued the files. */
     private boolean isOwn() {
-        return displaced == null && !control.keeper.isOvertaken();
+        return displaced == null && !control.file.isOvertaken();
     }
 
     private void trim(final JournalSegment segment) throws IOException {
@@ -309,7 +315,7 @@ final class OpenSegments implements AutoCloseable {
         final boolean hasEmpty = !pending.isEmpty(); // a full disk has refused its first frame
         close();
         if (hasEmpty) {
-            JournalSegment.deletePending(directory, control.file);
+            Segments.deletePending(directory, control.file);
         }
     }
 

@@ -8,12 +8,14 @@ import io.venation.journal.internal.SegmentFormat;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.journal.internal.control.RetentionClock;
+import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
@@ -140,7 +142,7 @@ public record Retention(long bytes, long ageMs) {
                 if (i >= unheldCount && loss.concerns(hold)) {
                     break;
                 }
-                if (control.keeper.raiseFirst(segments[i + 1])) {
+                if (raiseFirst(control, path, segments[i + 1])) {
                     loss.record(directory, control, log);
                 }
             }
@@ -150,6 +152,24 @@ public record Retention(long bytes, long ageMs) {
         SegmentFiles.delete(directory, SegmentFiles.HEADS_PREFIX, 0, firstSegment); // also those left by a kill
         JournalGap.delete(directory, 0, control.first());
         new RetentionHiding(directory, control).apply(timeMs, ageMs, start, log);
+    }
+
+    /**
+     * Records the first kept frame, before the segment with the earlier ones is deleted. If the disk has no space for the state, the
+     * deletion comes first, and readers report these frames as missing meanwhile. Returns false if another process was faster.
+     */
+    private static boolean raiseFirst(final JournalControl control, final Path segment, final long first)
+            throws IOException {
+        final AtomicBoolean isRaised = new AtomicBoolean();
+        final Consumer<SiteState> raise = state -> {
+            isRaised.compareAndSet(false, state.first < first);
+            state.first = Math.max(state.first, first);
+        };
+        if (!control.keeper.tryUpdate(raise, StoreFiles.PLAIN)) {
+            Files.deleteIfExists(segment);
+            control.update(raise);
+        }
+        return isRaised.get();
     }
 
     private static boolean precedes(

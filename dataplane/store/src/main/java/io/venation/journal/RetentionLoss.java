@@ -1,6 +1,7 @@
 package io.venation.journal;
 
 import io.venation.frame.internal.PrintableText;
+import io.venation.journal.internal.ConsumerPositions;
 import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.Expiry;
 import io.venation.journal.internal.Gauge;
@@ -113,8 +114,8 @@ record RetentionLoss(NavigableMap<String, Long> sites, NavigableMap<String, Long
         control.state().hold.consumers().forEach(name -> positions.put(name, 0L));
         for (final String name : Consumers.names(directory)) {
             try {
-                if (Consumers.isLocal(directory, name) || Consumers.isShared(directory, control, name)) {
-                    final ReadPosition position = Consumers.position(directory, control, name);
+                if (Consumers.isLocal(directory, name) || ConsumerPositions.isShared(directory, control, name)) {
+                    final ReadPosition position = ConsumerPositions.position(directory, control, name);
                     positions.put(name, position == null ? 0 : position.lower(control.state()));
                 }
             } catch (final IOException _) { // it counts as damaged, and must not stop the retention

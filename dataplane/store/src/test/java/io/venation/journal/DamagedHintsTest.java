@@ -128,7 +128,7 @@ final class DamagedHintsTest {
         final FrameJournal killed = frames.open(directory, false);
         frames.append(killed, 2);
         final Digest head = killed.chainHead();
-        killed.control().written(END + 2, new byte[head.toBytes().length]);
+        killed.control().file.written(END + 2, new byte[head.toBytes().length]);
         killed.abandon();
         try (FrameJournal journal = frames.open(directory, false)) {
             assertEquals(head, journal.chainHead());

@@ -628,10 +628,8 @@ class FrameJournalTest {
             frames.append(journal, 4 * NumberedFrames.SEGMENT_FRAMES);
             journal.force();
             journal.control()
-                    .keeper
-                    .first(
-                            2 * NumberedFrames.SEGMENT_FRAMES,
-                            StoreFiles.PLAIN); // another process is deleting two segments
+                    .update(state -> state.first =
+                            2 * NumberedFrames.SEGMENT_FRAMES); // another process is deleting two segments
             journal.retain(new Retention(3 * NumberedFrames.segmentLength(format), Long.MAX_VALUE), 0, _ -> {});
             assertEquals(2 * NumberedFrames.SEGMENT_FRAMES, journal.control().first());
         }
@@ -660,7 +658,7 @@ class FrameJournalTest {
             frames.append(journal, 12);
         }
         final byte[] written = Files.readAllBytes(control());
-        final int end = JournalControlEncoder.fileChangesEncodingOffset() + Long.BYTES;
+        final int end = JournalControlEncoder.failedForceEncodingOffset() + Long.BYTES;
         for (int i = 0; i < end; i++) {
             flip(written, i, i % Byte.SIZE);
             open(false).close();
@@ -669,20 +667,6 @@ class FrameJournalTest {
                 assertEquals(JournalControl.NOT_DAMAGED, control.damaged());
                 assertEquals(format, control.file.format());
                 assertEquals(0, control.generation());
-            }
-        }
-    }
-
-    /** Otherwise two sites would write to one stream. */
-    @Test
-    void shouldStayACopyAfterAFlippedBit() throws Exception {
-        frames.create(directory(), NumberedFrames.header(), format, true, StoreFiles.PLAIN)
-                .close();
-        final byte[] written = Files.readAllBytes(control());
-        for (int bit = 0; bit < Long.SIZE; bit++) {
-            flip(written, JournalControlEncoder.isCopyEncodingOffset() + bit / Byte.SIZE, bit % Byte.SIZE);
-            try (JournalControl control = JournalControl.open(directory())) {
-                assertTrue(control.isCopy(), "bit " + bit);
             }
         }
     }

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.journal.MixedMessages.Message;
 import io.venation.journal.internal.ChainPosition;
-import io.venation.journal.internal.ControlFile;
+import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.JournalFork;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SavedTail;
@@ -30,7 +30,10 @@ import io.venation.store.SmallDisk;
 import io.venation.store.StoreException;
 import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -39,6 +42,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +59,8 @@ import org.junit.jupiter.params.provider.ValueSource;
         names = {"PADDED_BYTES", "PACKED_BYTES"},
         value = SegmentFormat.class)
 final class JournalRewindTest {
+    private static final int OLD_IS_COPY_OFFSET = 4_208;
+    private static final int STATE_FORMAT_OFFSET = 111;
     private static final int END = 27;
     private static final int FORK = 11;
     private static final long SEED = Long.getLong("venation.store.seed", 12_288);
@@ -107,7 +113,7 @@ final class JournalRewindTest {
 
     /** Returns the first frames of the take-overs in the history of a journal. */
     private static List<Long> takeOvers(final Path directory) throws IOException {
-        return ControlFile.history(directory).takeOvers().stream()
+        return StateFiles.read(directory).history.takeOvers().stream()
                 .map(JournalHistory.Entry::sequence)
                 .toList();
     }
@@ -227,15 +233,19 @@ final class JournalRewindTest {
         final SiteState before = StateFiles.read(directory);
         final Lineage takeOver = takeOver(directory, FORK);
         recover(directory, takeOver);
-        final byte[] half = StateFiles.read(directory).history;
-        final Path history = Files.write(directory.resolve(JournalHistory.NAME), new byte[half.length]);
-        Files.write(history, half, StandardOpenOption.APPEND);
-        try (JournalControl control = JournalControl.open(directory)) {
-            control.hints.stamp(hasState ? before.commit : 0);
-        }
+        final byte[] entries = StateFiles.read(directory).history.encode();
+        final ByteBuffer half =
+                ByteBuffer.allocate(entries.length + Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        half.put(entries).putInt(checksum(entries));
+        final Path history = Files.write(directory.resolve("history"), new byte[half.capacity()]);
+        Files.write(history, half.array(), StandardOpenOption.APPEND);
+        final ByteBuffer control = ByteBuffer.allocate(ControlMap.LENGTH).put(before.header.page(before.format));
+        Files.write(
+                directory.resolve(ControlMap.NAME),
+                control.putLong(OLD_IS_COPY_OFFSET, -1).array());
         deleteState(directory);
         if (hasState) {
-            StateFiles.write(directory, before, StoreFiles.PLAIN);
+            Files.write(directory.resolve("state-0"), version1(before));
         }
 
         frames.open(directory, true).close();
@@ -248,6 +258,28 @@ final class JournalRewindTest {
         frames.check(directory, 0, FORK + 1);
     }
 
+    private static int checksum(final byte[]... parts) {
+        final CRC32C crc = new CRC32C();
+        List.of(parts).forEach(crc::update);
+        return (int) crc.getValue();
+    }
+
+    /** Encodes a state without a history. In version 1, one flag has the place of the format. */
+    private static byte[] version1(final SiteState state) {
+        final byte[] fields = Fields.encode(state::write);
+        final byte[] checked = ByteBuffer.allocate(Integer.BYTES + Long.BYTES + fields.length - 1)
+                .putInt(fields.length - 1)
+                .putLong(state.commit)
+                .put(fields, 0, STATE_FORMAT_OFFSET)
+                .put(fields, STATE_FORMAT_OFFSET + 1, fields.length - STATE_FORMAT_OFFSET - 1)
+                .array();
+        return ByteBuffer.allocate(Long.BYTES + Integer.BYTES + checked.length)
+                .put("VENSITE\1".getBytes(StandardCharsets.US_ASCII))
+                .putInt(checksum(new byte[] {1}, checked))
+                .put(checked)
+                .array();
+    }
+
     private static void deleteState(final Path directory) throws IOException {
         for (final String name : StateFiles.NAMES) {
             Files.delete(directory.resolve(name));
@@ -257,8 +289,7 @@ final class JournalRewindTest {
     @Test
     void shouldReportThatItsEpochsAreLostWithBothStateFiles() throws IOException {
         final Path directory = create("journal");
-        deleteState(directory);
-        recover(directory, takeOver(directory, FORK)); // without a failover, the hints suffice
+        recover(directory, takeOver(directory, FORK));
         deleteState(directory);
 
         final String refusal = assertThrows(StoreException.class, () -> JournalControl.open(directory))
@@ -266,7 +297,9 @@ final class JournalRewindTest {
 
         assertTrue(refusal.contains("its epochs are lost"), refusal);
         Files.delete(directory.resolve(ControlMap.NAME));
-        frames.open(directory, false).close();
+        assertTrue(assertThrows(StoreException.class, () -> frames.open(directory, false))
+                .getMessage()
+                .contains("is a copy"));
         frames.check(directory, 0, FORK + 1);
     }
 

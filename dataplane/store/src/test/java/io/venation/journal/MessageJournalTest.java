@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.journal.MixedMessages.Message;
-import io.venation.journal.internal.JournalSegment;
 import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.SegmentFormat;
 import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.Segments;
 import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.receipt.Suite;
@@ -88,14 +88,14 @@ final class MessageJournalTest {
             assertThrows(StoreException.class, () -> journal.declare(StreamContent.MESSAGES));
             frames.append(journal, 8);
         }
-        assertEquals(format, SegmentFormat.read(SegmentFiles.path(folder, 8)));
+        assertEquals(format, SegmentHeader.readFormat(SegmentFiles.path(folder, 8)));
     }
 
     @Test
     void shouldRetainTheLastFrameBeforeAnEmptySegment() throws IOException {
         try (FrameJournal journal = create(SegmentFormat.PACKED_MESSAGES)) {
             messages.append(folder, journal, new int[16]);
-            JournalSegment.create(
+            Segments.create(
                             folder,
                             journal.control().file,
                             NumberedFrames.header().at(16, journal.chainHead()),

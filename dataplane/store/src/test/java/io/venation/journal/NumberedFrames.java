@@ -6,7 +6,6 @@ import io.venation.frame.internal.OffHeap;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
-import io.venation.journal.internal.ControlFile;
 import io.venation.journal.internal.FrameEntry;
 import io.venation.journal.internal.SegmentFormat;
 import io.venation.journal.internal.SegmentHeader;
@@ -39,7 +38,7 @@ public final class NumberedFrames {
         return new SegmentHeader(new UUID(1, 2), Suite.DEFAULT, SEGMENT_FRAMES, 0, SegmentHeader.NO_HEAD);
     }
 
-    /** Creates a journal in a format. Only an earlier release creates format 1, so this method writes its control file. */
+    /** Creates a journal in a format. */
     public FrameJournal create(
             final Path directory,
             final SegmentHeader header,
@@ -47,15 +46,9 @@ public final class NumberedFrames {
             final boolean isCopy,
             final StoreFiles files)
             throws IOException {
-        final FrameJournal journal = FrameJournal.create(
-                directory, new SiteState(header, isCopy), kernels, SystemEpochClock.INSTANCE, files);
-        if (format != SegmentFormat.PADDED_BYTES) {
-            journal.declare(format.content);
-            return journal;
-        }
-        journal.close();
-        ControlFile.create(directory, header, format, files).close();
-        return FrameJournal.open(directory, kernels, SystemEpochClock.INSTANCE, isCopy, files);
+        final SiteState state = new SiteState(header, isCopy);
+        state.format = format == SegmentFormat.PACKED_BLOCKS ? SegmentFormat.PACKED_MESSAGES : format;
+        return FrameJournal.create(directory, state, kernels, SystemEpochClock.INSTANCE, files);
     }
 
     public FrameJournal open(final Path directory, final boolean isCopy) throws IOException {

@@ -2,6 +2,7 @@ package io.venation.link;
 
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.ConsumerPositions;
 import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.ReadPosition;
@@ -48,9 +49,9 @@ public record ConsumerStatus(String name, long next, long lagCount, long lagMs, 
         try (MessageSearch search = new MessageSearch(directory, control, Kernels.select())) {
             for (final String name : names) {
                 try {
-                    final boolean isShared = Consumers.isShared(directory, control, name);
+                    final boolean isShared = ConsumerPositions.isShared(directory, control, name);
                     if (isShared || Consumers.isLocal(directory, name)) {
-                        final ReadPosition position = Consumers.position(directory, control, name);
+                        final ReadPosition position = ConsumerPositions.position(directory, control, name);
                         final String problem = LinkConsumer.problem(directory, control, name, position);
                         final ConsumerStatus status = problem == null
                                 ? measure(name, position.next(), directory, control, search, nowMs)

@@ -4,6 +4,7 @@ import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.RetentionHold;
 import io.venation.journal.internal.ConsumerFile;
+import io.venation.journal.internal.ConsumerPositions;
 import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.Expiry;
 import io.venation.journal.internal.Gauge;
@@ -112,7 +113,7 @@ public final class LinkConsumer implements AutoCloseable {
             throw located(e);
         }
         file = new ConsumerFile(own, control.header().streamId());
-        isShared = Consumers.isShared(directory, control, name);
+        isShared = ConsumerPositions.isShared(directory, control, name);
         if (isShared && control.isWritable()) {
             control.add(Gauge.CONSUMER_CHANGES, 1); // the last process can have been killed before it told the link
         }
@@ -367,7 +368,8 @@ public final class LinkConsumer implements AutoCloseable {
     /** Returns the committed position, or -1 if the consumer has no valid one. */
     public synchronized long position() {
         try {
-            final ReadPosition position = isShared ? Consumers.position(directory, control, name) : file.position();
+            final ReadPosition position =
+                    isShared ? ConsumerPositions.position(directory, control, name) : file.position();
             return position == null ? -1 : position.next();
         } catch (final IOException _) {
             return -1;

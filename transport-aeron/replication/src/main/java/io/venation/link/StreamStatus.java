@@ -3,6 +3,7 @@ package io.venation.link;
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
+import io.venation.journal.internal.ConsumerPositions;
 import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Members;
@@ -295,7 +296,7 @@ public record StreamStatus(
                     "the settings of the topic are damaged, so the retention deletes nothing. The next connection to another site restores them. Or replace them all with Kafka's request AlterConfigs");
         }
         for (final String name : Consumers.names(directory)) {
-            if (Consumers.hidesShared(directory, control, name)) {
+            if (ConsumerPositions.hidesShared(directory, control, name)) {
                 warnings.add("consumer " + name
                         + " is local here, but another site shares it. To merge both: venation link consumer "
                         + directory + " " + name + " --shared");

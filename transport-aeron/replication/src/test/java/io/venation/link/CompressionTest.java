@@ -12,6 +12,7 @@ import io.venation.MemoryFolder;
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
+import io.venation.journal.internal.state.StateFiles;
 import io.venation.link.internal.ZstdCodec;
 import io.venation.message.MessageLimits;
 import io.venation.message.internal.BlockWriter;
@@ -150,15 +151,15 @@ final class CompressionTest {
     @Test
     void shouldRaiseTheFormatOnlyWithTheFirstCompression() throws IOException {
         write(Compression.NONE, 500);
-        assertEquals(List.of(2, 2), List.of(version("control"), version(SEGMENT)));
+        assertEquals(List.of(2, 2), List.of(StateFiles.read(directory).format.version, version(SEGMENT)));
         final byte[] control = Files.readAllBytes(directory.resolve("control"));
         write(Compression.ZSTD, 500);
-        assertEquals(List.of(3, 3), List.of(version("control"), version(SEGMENT)));
+        assertEquals(List.of(3, 3), List.of(StateFiles.read(directory).format.version, version(SEGMENT)));
 
         for (final byte[] older : List.of(control, new byte[0])) {
             Files.write(directory.resolve("control"), older);
             assertEquals(numbers(0, 2), read());
-            assertEquals(3, version("control"));
+            assertEquals(3, StateFiles.read(directory).format.version);
         }
     }
 

@@ -155,7 +155,7 @@ final class FrameProofTest {
     @Test
     void shouldLeaveOutANodeThatHasSignedOtherFrames() throws IOException {
         final Path other = Files.createDirectory(folder.resolve("other"));
-        for (final String name : List.of("control", "venation.lock")) {
+        for (final String name : List.of("state-0", "state-1", "venation.lock")) {
             Files.copy(journal.resolve(name), other.resolve(name));
         }
         write(journal, 8);

@@ -9,10 +9,12 @@ import io.venation.hashing.Kernels;
 import io.venation.internal.DirectMemory;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.Retention;
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.FrameLocation;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.StreamContent;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.ZstdCodec;
 import io.venation.message.internal.BlockWriter;
 import io.venation.message.internal.MessageEncoder;
@@ -156,7 +158,14 @@ final class MessageJournal implements AutoCloseable {
         final Lineage later = journal.control()
                 .state()
                 .lineage
-                .withTakeOver(UUID.randomUUID(), journal.next(), SegmentHeader.NO_HEAD);
+                .with(journal.control()
+                        .state()
+                        .epoch()
+                        .next(
+                                UUID.randomUUID(),
+                                new ChainPosition(journal.next(), SegmentHeader.NO_HEAD),
+                                0,
+                                StreamEpoch.Cause.TAKE_OVER));
         final long number = journal.rewind(sequence, later).messageNumber();
         end = new StreamEnd(sequence, number, number - 1, timeMs);
     }

@@ -11,7 +11,6 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.ReadPosition;
 import io.venation.journal.internal.SharedFile;
-import io.venation.journal.internal.SharedRoom;
 import io.venation.journal.internal.StreamContent;
 import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.message.MessageHandler;
@@ -279,7 +278,7 @@ final class SharedConsumerTest extends LinkSites {
     @Test
     void shouldRefuseTooManySharedConsumers() throws Exception {
         write("a", texts("m", 1));
-        for (int i = 0; i < SharedRoom.CONSUMER_LIMIT; i++) {
+        for (int i = 0; i < SharedFile.Room.CONSUMER_LIMIT; i++) {
             Files.createFile(Files.createDirectories(Consumers.directoryOf(folder.resolve("a"), "c" + i))
                     .resolve(SharedFile.LOCK_NAME));
         }

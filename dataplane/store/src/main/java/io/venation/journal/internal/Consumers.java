@@ -8,13 +8,13 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the consumers of a journal. A consumer with a local position stays local, even if another site shares its name. */
+/** Finds the consumers of a journal. */
 public final class Consumers {
     public static final String DIRECTORY = "consumers";
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
-    /** The link's own shared positions: {@link StreamSettings} and {@link Conflict}s. */
+    /** The link's own shared positions: its settings and its conflicts. */
     private static final Pattern RESERVED = Pattern.compile("\\.(settings|conflict-[0-9a-f-]{36})");
 
     private Consumers() {}
@@ -61,37 +61,5 @@ public final class Consumers {
 
     public static boolean isLocal(final Path directory, final String name) {
         return Files.exists(directoryOf(directory, name).resolve(ConsumerFile.NAME));
-    }
-
-    /** Returns whether a consumer is shared at this site. Its position can be damaged. */
-    public static boolean isShared(final Path directory, final JournalView control, final String name)
-            throws IOException {
-        final SharedFile file = new SharedFile(directory, control, name);
-        if (isLocal(directory, name) || !file.exists()) {
-            return false;
-        }
-        final SharedPosition position = file.read();
-        return position == null || !position.isRemoved();
-    }
-
-    /** Returns whether a local consumer hides one that another site shares. */
-    public static boolean hidesShared(final Path directory, final JournalView control, final String name)
-            throws IOException {
-        final boolean hasBoth = isLocal(directory, name)
-                && Files.isReadable(directoryOf(directory, name).resolve(SharedFile.NAME));
-        final SharedPosition shared = hasBoth ? new SharedFile(directory, control, name).read() : null;
-        return shared != null && !shared.isRemoved();
-    }
-
-    /** Returns the position of a consumer, or null if it is missing or damaged. A local one can lie beyond a fork. */
-    public static ReadPosition position(final Path directory, final JournalView control, final String name)
-            throws IOException {
-        if (isLocal(directory, name)) {
-            return new ConsumerFile(
-                            directoryOf(directory, name), control.header().streamId())
-                    .position();
-        }
-        final SharedPosition shared = new SharedFile(directory, control, name).read();
-        return shared == null || shared.isRemoved() ? null : new ReadPosition(shared.next(), shared.generation());
     }
 }

@@ -1,163 +1,197 @@
 package io.venation.journal.internal;
 
-import io.venation.internal.codec.journal.SegmentHeaderEncoder;
 import io.venation.journal.internal.control.ControlMap;
-import io.venation.journal.internal.state.JournalHistory;
-import io.venation.journal.internal.state.StateFiles;
+import io.venation.journal.internal.control.ControlPosition;
+import io.venation.journal.internal.control.ControlSignal;
 import io.venation.journal.internal.state.StateKeeper;
-import io.venation.store.StoreException;
-import io.venation.store.internal.StoreFiles;
+import io.venation.nativehash.internal.Futex;
+import io.venation.receipt.Digest;
+import io.venation.receipt.internal.ReceiptLayout;
 import java.io.IOException;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
-/** Opens the control file without a recovery, and manages its header page, which determines the format of the segments. Any thread. */
+/**
+ * Combines the state of a journal with the positions in its control file. Any thread.
+ *
+ * <p>Only the holder of the journal's lock sets the positions. They belong to one generation, so a rewind makes them invalid in the same
+ * write that commits it. Without such a holder, a reader can {@linkplain #assume assume} the end that it has found in the segments.
+ */
 public final class ControlFile implements AutoCloseable {
+    private static final int READ_ATTEMPTS = 1_000;
+
+    /**
+     * Describes what a reader has found in the segments. It counts until a writer sets the positions.
+     *
+     * @param end      of the frames. Its chain head is null if that is lost.
+     * @param expected end of the frames that were durable.
+     * @param problem  why there can be further frames, or null.
+     */
+    public record Found(ChainPosition end, long expected, IOException problem) {}
+
+    /** Changes whenever a writer sets the positions anew, or adds frames. */
+    public record Version(long tag, long publications, long durableWord) {}
+
+    private record Assumption(Found found, Version version) {}
+
     public final SegmentHeader header;
     public final ControlMap hints;
     public final StateKeeper keeper;
-    private final Path directory;
-    private final boolean wasPacked;
-    private volatile boolean hasBlocks;
+    private volatile Assumption assumption;
+    private volatile boolean isContentFinal;
 
-    private ControlFile(
-            final Path directory, final FileChannel channel, final SegmentHeader header, final FileChannel.MapMode mode)
-            throws IOException {
-        this.directory = directory;
-        this.header = header;
-        hints = new ControlMap(directory, channel, mode);
-        wasPacked = isPacked();
-        keeper = new StateKeeper(directory, header, hints, () -> SegmentFiles.list(directory));
+    /** That of the positions which this object has published. */
+    private volatile long ownTag;
+
+    /** Reads the state, and maps the file. */
+    public ControlFile(final Path directory) throws IOException {
+        hints = ControlMap.open(directory);
+        final long written = hints.written.sequence();
         try {
-            keeper.reload();
+            keeper = new StateKeeper(directory, hints);
         } catch (final IOException | RuntimeException e) {
             hints.close();
             throw e;
         }
+        header = keeper.current().header;
+        isContentFinal = written > header.firstSequence();
     }
 
-    /** Creates the file, and keeps the values of an existing one. */
-    public static ControlFile create(
-            final Path directory, final SegmentHeader header, final SegmentFormat format, final StoreFiles files)
-            throws IOException {
-        synchronized (ControlMap.MONITORS.of(directory)) {
-            final Path path = directory.resolve(ControlMap.NAME);
-            try (FileChannel channel = StoreFiles.open(
-                    path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-                if (channel.size() < ControlMap.LENGTH) {
-                    StoreFiles.writeZeroes(channel, channel.size(), ControlMap.LENGTH - channel.size());
-                }
-                final long hasMessages = format.content == StreamContent.MESSAGES ? ControlMap.ALL_BITS : 0;
-                StoreFiles.write(
-                        channel, ByteBuffer.allocate(Long.BYTES).putLong(0, hasMessages), ControlMap.MESSAGES_OFFSET);
-                StoreFiles.write(channel, header.page(format), 0);
-                files.force(path, channel);
-                return new ControlFile(directory, channel, header, FileChannel.MapMode.READ_WRITE);
-            }
-        }
-    }
-
-    /** Returns whether the creation of the file was interrupted: {@link #create} writes its first page last. */
-    static boolean isUnfinished(final Path path) throws IOException {
-        synchronized (ControlMap.MONITORS.of(path.toAbsolutePath().getParent())) {
-            final ByteBuffer page = ByteBuffer.allocate(SegmentHeader.PAGE_LENGTH);
-            try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.READ)) {
-                StoreFiles.read(channel, page, 0);
-            }
-            page.flip();
-            return page.equals(ByteBuffer.allocate(page.limit()));
-        }
-    }
-
-    /** Maps the file. Returns null if it is missing or damaged. */
-    public static ControlFile openOrNull(final Path directory) throws IOException {
-        synchronized (ControlMap.MONITORS.of(directory)) {
-            final Path path = directory.resolve(ControlMap.NAME);
-            final boolean isWritable = Files.isWritable(path);
-            try (FileChannel channel = StoreFiles.openExisting(path, isWritable)) {
-                final SegmentHeader header = SegmentHeader.read(path, channel);
-                return header == null || channel.size() < ControlMap.LENGTH
-                        ? null
-                        : new ControlFile(
-                                directory,
-                                channel,
-                                header,
-                                isWritable ? FileChannel.MapMode.READ_WRITE : FileChannel.MapMode.READ_ONLY);
-            } catch (final NoSuchFileException e) {
-                return null;
-            }
-        }
-    }
-
-    /** Reads the history of a journal that need not be open. */
-    public static JournalHistory history(final Path directory) throws IOException {
-        try (ControlFile control = ControlFile.openOrNull(directory)) {
-            final SiteState state = control == null ? StateFiles.read(directory) : control.keeper.current();
-            return state == null
-                    ? JournalHistory.ofFile(directory, JournalHistory.readFile(directory))
-                    : JournalHistory.of(state);
-        }
-    }
-
-    /** Restores the length and the header of the file. No other process can open it without them. */
-    public void restore() throws IOException {
-        synchronized (ControlMap.MONITORS.of(directory)) {
-            hints.requireInPlace();
-            final Path path = directory.resolve(ControlMap.NAME);
-            try (FileChannel file = StoreFiles.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-                if (file.size() < ControlMap.LENGTH || SegmentHeader.read(path, file) == null) {
-                    StoreFiles.writeZeroes(file, file.size(), Math.max(0, ControlMap.LENGTH - file.size()));
-                    StoreFiles.write(file, header.page(format()), 0);
-                }
-            }
-        }
-    }
-
-    /** Returns the format of the segments. Another process can change it until the first frame. */
+    /**
+     * Returns the format of the segments. Another process can change it until the first frame. A sink keeps the content for ever, and an
+     * older control file can hide that change. So this method reads the state once more after that frame.
+     */
     public SegmentFormat format() {
-        if (!wasPacked && !isPacked()) {
-            return SegmentFormat.PADDED_BYTES;
-        }
-        if (!keeper.hasMessages()) {
-            return SegmentFormat.PACKED_BYTES;
-        }
-        return hasBlocks() ? SegmentFormat.PACKED_BLOCKS : SegmentFormat.PACKED_MESSAGES;
-    }
-
-    public boolean hasBlocks() {
-        if (!hasBlocks && version() == SegmentFormat.PACKED_BLOCKS.version) { // one changed bit must not raise it
+        if (!isContentFinal && hints.written.sequence() > header.firstSequence()) {
             try {
-                final byte[] page =
-                        hints.memory.asSlice(0, SegmentHeader.PAGE_LENGTH).toArray(ValueLayout.JAVA_BYTE);
-                if (SegmentHeader.decode(directory, ByteBuffer.wrap(page)) != null) {
-                    hasBlocks = true;
-                }
-            } catch (final StoreException _) {
-                return false;
+                keeper.reload();
+                isContentFinal = true;
+            } catch (final IOException _) {
+                // the next update or check reports it
             }
         }
-        return hasBlocks;
+        return keeper.current().format;
     }
 
-    /** Raises the journal to format 3, durably. Caller: its writer. Idempotent. */
-    public void allowBlocks(final StoreFiles files) throws IOException {
-        if (!hasBlocks()) {
-            hints.requireInPlace();
-            create(directory, header, SegmentFormat.PACKED_BLOCKS, files).close();
+    private long tag(final SiteState state) {
+        return ControlPosition.mix(header.streamId().getLeastSignificantBits(), state.history.generation());
+    }
+
+    /** Returns the sequence of a position. One of another generation counts only up to the end that the state has. Allocates nothing. */
+    public long sequence(final ControlPosition position) {
+        if (position.isOwn()) {
+            return position.sequence();
+        }
+        final Found found = found();
+        if (found != null) {
+            return found.end.sequence();
+        }
+        final SiteState state = keeper.current();
+        return hints.tag() == tag(state) ? position.sequence() : Math.min(position.sequence(), state.end.sequence());
+    }
+
+    /** Copies the chain head of a position. Returns its sequence, or -1 if it is changing or invalid. Allocates nothing. */
+    public long copy(final ControlPosition position, final byte[] head) {
+        if (position.isOwn()) {
+            return position.copy(head, ownTag);
+        }
+        final Found found = found();
+        if (found == null) {
+            return position.copy(head, tag(keeper.current()));
+        }
+        if (found.end.chainHead() == null) {
+            return -1;
+        }
+        found.end.chainHead().write(head, 0);
+        return found.end.sequence();
+    }
+
+    /** Returns a position, or null if it stays invalid. */
+    public ChainPosition get(final ControlPosition position) {
+        final byte[] head = new byte[ReceiptLayout.DIGEST_LENGTH];
+        for (int attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
+            final long sequence = copy(position, head);
+            if (sequence >= 0) {
+                return new ChainPosition(sequence, Digest.read(head, 0));
+            }
+            Thread.onSpinWait();
+        }
+        return null;
+    }
+
+    /** Returns whether both positions are at an end. */
+    public boolean isAt(final ChainPosition end) {
+        return sequence(hints.durable) == end.sequence()
+                && (found() != null || hints.tag() == tag(keeper.current()))
+                && end.equals(get(hints.durable))
+                && end.equals(get(hints.written));
+    }
+
+    public Version version() {
+        return new Version(tag(keeper.current()), hints.publications(), hints.durable.word());
+    }
+
+    /** Replaces the positions, only for this object. The version is from before the search. */
+    public void assume(final Found found, final Version version) {
+        assert !hints.durable.isOwn() : "a writer knows its end";
+        assumption = new Assumption(found, version);
+    }
+
+    /** Returns what this object assumes, or null. Allocates nothing. */
+    public Found found() {
+        final Assumption last = assumption;
+        return last != null
+                        && last.version.publications == hints.publications()
+                        && last.version.durableWord == hints.durable.word()
+                        && last.version.tag == tag(keeper.current())
+                ? last.found
+                : null;
+    }
+
+    /** Makes both positions anew, for the present generation. All frames before them are durable. */
+    public void publish(final ChainPosition end) {
+        final byte[] head = end.chainHead().toBytes();
+        ownTag = tag(keeper.current());
+        hints.written.set(end.sequence(), head, ownTag);
+        hints.durable.set(end.sequence(), head, ownTag);
+        hints.tag(ownTag); // last, so that it never covers the positions of another generation
+        hints.onPublished();
+        Futex.wake(hints.written.wordAddress());
+        onDurable();
+    }
+
+    /** Raises the written position, after {@link #publish}. */
+    public void written(final long sequence, final byte[] head) {
+        assert hints.written.isOwn() && sequence >= hints.written.sequence() : "only a publication lowers a position";
+        hints.written.set(sequence, head, ownTag);
+        if (keeper.current().role().isCopy()) {
+            Futex.wake(hints.written.wordAddress());
         }
     }
 
-    private boolean isPacked() {
-        return version() == FrameEntry.VERSION || hasBlocks();
+    /** Raises the durable position, after {@link #publish}. */
+    public void durable(final long sequence, final byte[] head) {
+        assert hints.durable.isOwn() && sequence <= hints.written.sequence() : "a durable frame is written";
+        hints.durable.set(sequence, head, ownTag);
+        onDurable();
     }
 
-    private short version() {
-        return (short) hints.get(SegmentHeaderEncoder.versionEncodingOffset());
+    private void onDurable() {
+        Futex.wake(hints.durable.wordAddress());
+        hints.signal.send(ControlSignal.Change.DURABLE);
+    }
+
+    /** Writes the own positions again, if the file has other ones. */
+    public void restore() {
+        hints.written.restore();
+        hints.durable.restore();
+        if (hints.durable.isOwn() && hints.tag() != ownTag) {
+            hints.tag(ownTag);
+        }
+    }
+
+    /** Returns whether a second writer has appended. It gets in if the lock file is deleted. */
+    public boolean isOvertaken() {
+        return hints.written.isOvertaken() && Math.abs(hints.stateCommit()) >= keeper.current().commit;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.venation.journal.internal;
 
 import io.venation.receipt.Digest;
+import io.venation.receipt.Suite;
 import io.venation.receipt.internal.ReceiptLayout;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -56,12 +57,24 @@ public final class Fields {
         }
     }
 
-    static List<String> readNames(final DataInput in) throws IOException {
+    public static List<String> readNames(final DataInput in) throws IOException {
         final List<String> names = new ArrayList<>();
         for (int count = in.readUnsignedByte(); count > 0; count--) {
             names.add(in.readUTF());
         }
         return names;
+    }
+
+    static void writeHeader(final DataOutput out, final SegmentHeader header) throws IOException {
+        writeId(out, header.streamId());
+        out.writeByte(header.suite().toByte());
+        out.writeInt(header.segmentFrames());
+        writePosition(out, new ChainPosition(header.firstSequence(), header.chainHead()));
+    }
+
+    public static SegmentHeader readHeader(final DataInput in) throws IOException {
+        return new SegmentHeader(
+                readId(in), Suite.ofByte(in.readUnsignedByte()), in.readInt(), in.readLong(), readDigest(in));
     }
 
     public static void writePosition(final DataOutput out, final ChainPosition position) throws IOException {

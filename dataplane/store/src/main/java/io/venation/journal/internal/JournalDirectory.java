@@ -48,7 +48,7 @@ public final class JournalDirectory {
         final Path control = directory.resolve(ControlMap.NAME);
         // The file can belong to another program. A journal creates its lock file before the control file.
         final boolean hasControl = paths.contains(directory.resolve(StoreLock.NAME)) && Files.isRegularFile(control);
-        if (hasControl && !ControlFile.isUnfinished(control)) {
+        if (hasControl && ControlMap.hasHeader(directory)) {
             return true;
         }
         if (paths.stream().allMatch(path -> isOfEmptyDirectory(path) || hasControl && path.equals(control))) {
@@ -60,7 +60,7 @@ public final class JournalDirectory {
 
     /** A journal that is being created has its state before its control file. */
     private static boolean hasOnlyState(final Path directory) throws IOException {
-        return StateFiles.read(directory) != null && !JournalLock.hasWriter(directory);
+        return StateFiles.exist(directory) && !JournalLock.hasWriter(directory);
     }
 
     private static boolean isOfEmptyDirectory(final Path path) {

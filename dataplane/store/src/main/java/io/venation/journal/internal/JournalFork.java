@@ -4,6 +4,7 @@ import io.venation.internal.codec.journal.HistoryKind;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.state.JournalHistory;
+import io.venation.journal.internal.state.StateFiles;
 import io.venation.receipt.Digest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,8 @@ public record JournalFork(long generation, long sequence, long messageNumber, UU
      * @throws IOException if the disk fails, or the records are damaged.
      */
     public static List<JournalFork> list(final Path directory) throws IOException {
-        return list(ControlFile.history(directory));
+        final SiteState state = StateFiles.read(directory);
+        return state == null ? List.of() : list(state.history);
     }
 
     private static List<JournalFork> list(final JournalHistory history) {
@@ -57,7 +59,7 @@ public record JournalFork(long generation, long sequence, long messageNumber, UU
 
     /** Does the same with the state of an open journal, for the link's own classes. */
     public static JournalFork since(final SiteState state, final long generation) {
-        return since(list(JournalHistory.of(state)), generation);
+        return since(list(state.history), generation);
     }
 
     private static JournalFork since(final List<JournalFork> forks, final long generation) {

@@ -425,7 +425,7 @@ public final class JournalRepair implements AutoCloseable {
             final long from = Math.max(segment, control.durable());
             final long end = Math.min(segment + control.header().segmentFrames(), control.written());
             if (from < end) {
-                try (JournalSegment file = JournalSegment.openToWrite(directory, control.file, segment)) {
+                try (JournalSegment file = Segments.openToWrite(directory, control.file, segment)) {
                     file.rewrite(from, end);
                 } catch (final IOException again) {
                     e.addSuppressed(again);
@@ -447,7 +447,7 @@ public final class JournalRepair implements AutoCloseable {
     private void write(final long address) throws IOException {
         final long sequence = lastReceived.sequence();
         unproven.remove(sequence);
-        try (JournalSegment file = JournalSegment.openToWrite(directory, control.file, segment)) {
+        try (JournalSegment file = Segments.openToWrite(directory, control.file, segment)) {
             if (file.isLocated(sequence)
                     && reader.readReceipts(sequence, sequence + 1) == 1
                     && OffHeap.isSame(
@@ -528,7 +528,7 @@ public final class JournalRepair implements AutoCloseable {
     }
 
     private boolean moveUnproven() throws IOException {
-        try (JournalSegment file = JournalSegment.openToWrite(directory, control.file, segment)) {
+        try (JournalSegment file = Segments.openToWrite(directory, control.file, segment)) {
             if (!unproven.fitInto(file) && !(addLaterFrames(file.limit) && unproven.fitInto(file))) {
                 return false;
             }
@@ -664,7 +664,7 @@ public final class JournalRepair implements AutoCloseable {
                 return gap.chainHead() == null ? null : new ChainPosition(gap.first(), gap.chainHead());
             }
             if (end >= control.durable()) {
-                return control.hints.durable.get();
+                return control.file.get(control.hints.durable);
             }
             final SegmentHeader header = reader.segmentHeader(end);
             if (header != null) {

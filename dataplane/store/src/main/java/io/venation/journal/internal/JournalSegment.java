@@ -1,17 +1,13 @@
 package io.venation.journal.internal;
 
-import io.venation.journal.JournalReader;
+import io.venation.journal.internal.control.ControlMap;
 import io.venation.store.StoreException;
 import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.List;
 
 /**
  * Reads and writes whole sealed frames in the open file of a segment. Each subclass implements one format. All sequences must be
@@ -19,7 +15,7 @@ import java.util.List;
  *
  * <p>One thread, but another one may call {@link #rewrite}, {@link #force} and {@link #publish}. Reads and appends allocate nothing.
  */
-public abstract sealed class JournalSegment implements AutoCloseable permits PaddedSegment, PackedSegment {
+public abstract class JournalSegment implements AutoCloseable {
     final FileChannel channel;
     /** Sequence of the first frame. */
     public final long first;
@@ -27,6 +23,9 @@ public abstract sealed class JournalSegment implements AutoCloseable permits Pad
     public final long limit;
 
     private volatile Path path;
+
+    /** Learns of each failed force. */
+    private ControlMap hints;
 
     /** Identifies the file. Null if it is only read. */
     private Object key;
@@ -42,106 +41,16 @@ public abstract sealed class JournalSegment implements AutoCloseable permits Pad
         limit = first + stream.segmentFrames();
     }
 
-    /** Opens a segment under either of its names. */
-    public static JournalSegment openToRead(final Path directory, final ControlFile control, final long first)
-            throws IOException {
-        final Path path = SegmentFiles.path(directory, first);
-        try {
-            return open(path, control, first, StandardOpenOption.READ);
-        } catch (final NoSuchFileException _) {
-            try {
-                return open(SegmentFiles.pendingPath(directory, first), control, first, StandardOpenOption.READ);
-            } catch (final NoSuchFileException _) { // the writer can have published it meanwhile
-                return open(path, control, first, StandardOpenOption.READ);
-            }
-        }
+    /** Finishes the opening. Only a segment that is written must know its file. */
+    final void attach(final ControlMap cache, final boolean isWritable) throws IOException {
+        hints = cache;
+        key = isWritable ? StoreFiles.fileKey(path) : null;
     }
 
-    public static JournalSegment openToWrite(final Path directory, final ControlFile control, final long first)
-            throws IOException {
-        return openToWrite(SegmentFiles.path(directory, first), first, control);
-    }
-
-    public static JournalSegment openPending(final Path directory, final ControlFile control, final long first)
-            throws IOException {
-        return openToWrite(SegmentFiles.pendingPath(directory, first), first, control);
-    }
-
-    private static JournalSegment openToWrite(final Path path, final long first, final ControlFile control)
-            throws IOException {
-        return open(path, control, first, StandardOpenOption.READ, StandardOpenOption.WRITE);
-    }
-
-    /** Creates a durable segment without frames. Leaves no file if it fails. */
-    public static JournalSegment create(
-            final Path directory, final ControlFile control, final SegmentHeader header, final StoreFiles files)
-            throws IOException {
-        final JournalSegment segment =
-                createFile(SegmentFiles.path(directory, header.firstSequence()), control, header);
-        try {
-            segment.force(files);
-            files.forceDirectory(directory);
-            return segment;
-        } catch (final IOException e) {
-            segment.delete(control);
-            throw e;
-        }
-    }
-
-    /** Creates a segment without frames under its pending name, and forces nothing. Leaves no file if it fails. */
-    public static JournalSegment createPending(
-            final Path directory, final ControlFile control, final SegmentHeader header) throws IOException {
-        return createFile(SegmentFiles.pendingPath(directory, header.firstSequence()), control, header);
-    }
-
-    private static JournalSegment createFile(final Path path, final ControlFile control, final SegmentHeader header)
-            throws IOException {
-        final JournalSegment segment = open(
-                path,
-                control,
-                header.firstSequence(),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE);
-        try {
-            segment.writeHeader(header, control.format());
-            return segment;
-        } catch (final IOException e) {
-            segment.delete(control);
-            throw e;
-        }
-    }
-
-    private void delete(final ControlFile control) throws IOException {
+    final void delete() throws IOException {
         close();
         Files.deleteIfExists(path);
-        control.hints.onFilesReplaced(); // a reader can have opened the file for its header
-    }
-
-    /** Deletes all pending segments. Force the directory before the next append. */
-    public static void deletePending(final Path directory, final ControlFile control) throws IOException {
-        for (final long first : SegmentFiles.list(directory, SegmentFiles.PENDING_PREFIX)) {
-            Files.deleteIfExists(SegmentFiles.pendingPath(directory, first));
-            control.hints.onFilesReplaced();
-        }
-    }
-
-    /** The control file determines the format, because the header of the segment can be damaged. */
-    private static JournalSegment open(
-            final Path path, final ControlFile control, final long first, final OpenOption... options)
-            throws IOException {
-        final FileChannel channel = StoreFiles.open(path, options);
-        final JournalSegment segment = control.format() == SegmentFormat.PADDED_BYTES
-                ? new PaddedSegment(path, channel, first, control.header)
-                : new PackedSegment(path, channel, first, control.header);
-        try {
-            segment.key = List.of(options).contains(StandardOpenOption.WRITE) ? StoreFiles.fileKey(path) : null;
-        } catch (final IOException e) {
-            channel.close();
-            throw e;
-        }
-        return segment;
+        hints.onFilesReplaced(); // a reader can have opened the file for its header
     }
 
     public final void writeHeader(final SegmentHeader header, final SegmentFormat format) throws IOException {
@@ -175,7 +84,7 @@ public abstract sealed class JournalSegment implements AutoCloseable permits Pad
     /** Removes all data from a frame on. Call this before the first {@link #append} to an existing file. */
     public abstract void truncate(long sequence) throws IOException;
 
-    /** Writes up to {@link JournalReader#BATCH_LIMIT} frames after the last one. */
+    /** Writes up to {@link MemoryRanges#LIMIT} frames after the last one. */
     public abstract void append(long sequence, long address, long stride, int count) throws IOException;
 
     /** Writes a range of frames again, so that the next force includes them. */
@@ -280,7 +189,12 @@ public abstract sealed class JournalSegment implements AutoCloseable permits Pad
     }
 
     public final void force(final StoreFiles files) throws IOException {
-        files.force(path, channel);
+        try {
+            files.force(path, channel);
+        } catch (final IOException e) {
+            hints.hasFailedForce(true);
+            throw e;
+        }
     }
 
     @Override

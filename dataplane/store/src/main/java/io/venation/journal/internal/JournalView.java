@@ -4,9 +4,13 @@ import io.venation.journal.internal.control.ControlSignal;
 import java.io.IOException;
 import java.util.UUID;
 
-/** Gives peers, consumers and the watermark an open journal without its recovery. {@code JournalControl} documents the methods. */
+/** Gives readers, peers, consumers and the watermark an open journal. {@code JournalControl} documents the methods. */
 public interface JournalView {
     SegmentHeader header();
+
+    ControlFile file();
+
+    long first();
 
     SiteState state();
 

@@ -1,6 +1,5 @@
 package io.venation.journal.internal;
 
-import io.venation.receipt.Digest;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -50,13 +49,6 @@ public record Lineage(List<StreamEpoch> epochs) {
 
     public Lineage with(final StreamEpoch epoch) {
         return new Lineage(Stream.concat(epochs.stream(), Stream.of(epoch)).toList());
-    }
-
-    /** Adds a take-over of which only the history has a record, unless it is known. Its first message is unknown, so all count as changed. */
-    public Lineage withTakeOver(final UUID id, final long sequence, final Digest chainHead) {
-        return contains(id)
-                ? this
-                : with(last().next(id, new ChainPosition(sequence, chainHead), 0, StreamEpoch.Cause.OLD_TAKE_OVER));
     }
 
     public Relation relationOf(final Lineage other) {

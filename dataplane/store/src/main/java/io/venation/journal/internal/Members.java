@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Contains what a site knows of the in-sync set of a stream that has an arbiter. The service stores it in the {@link SiteState}, where the
+ * Contains what a site knows of the in-sync set of a stream that has an arbiter. The service stores it in the {@code SiteState}, where the
  * writers of all processes find it. A member is the tag of a directory.
  *
  * @param directory  the tag of this one. A copied directory has another, so these values are not its own.
@@ -69,15 +69,6 @@ public record Members(
         return isComplete() && awaited.size() == 1 && awaited.getFirst() == directoryTag;
     }
 
-    /** Returns the end of the frames that each awaited directory has confirmed in the present epoch. Allocates nothing. */
-    long confirmed(final JournalView control, final UUID epochId) {
-        long end = isComplete() ? Watermark.ALL : 0;
-        for (int i = 0; i < awaited.size(); i++) {
-            end = Math.min(end, control.confirmedBy(awaited.get(i), epochId));
-        }
-        return end;
-    }
-
     void write(final DataOutput out) throws IOException {
         out.writeLong(directory);
         out.writeLong(generation);
@@ -97,7 +88,7 @@ public record Members(
         out.writeUTF(health.problem());
     }
 
-    static Members read(final DataInput in) throws IOException {
+    public static Members read(final DataInput in) throws IOException {
         final long directory = in.readLong();
         final long generation = in.readLong();
         final int size = in.readUnsignedByte();

@@ -1,8 +1,9 @@
 package io.venation.journal.internal;
 
+import static io.venation.journal.internal.control.ControlPosition.mix;
+
 import io.venation.frame.internal.PrintableText;
 import io.venation.internal.codec.journal.PeerEntryEncoder;
-import io.venation.journal.JournalControl;
 import io.venation.journal.internal.control.ControlSignal;
 import io.venation.nativehash.internal.Futex;
 import java.lang.foreign.MemorySegment;
@@ -54,7 +55,7 @@ public final class PeerStatus {
     public record Check(long stallCause, long waitingSinceMs, long path, long pathRoundTripNs) {}
 
     private final MemorySegment memory;
-    /** Address of the futex for {@link JournalControl#awaitReplicated}. */
+    /** Address of the futex for {@code JournalControl.awaitReplicated}. */
     private final long sitesWord;
 
     private final JournalView control;
@@ -93,11 +94,6 @@ public final class PeerStatus {
             hash = mix(hash, (long) LONG.get(memory, entry + i));
         }
         return hash;
-    }
-
-    private static long mix(final long hash, final long value) {
-        final long product = ((hash ^ value) + 1) * 0x9e3779b97f4a7c15L;
-        return (product ^ (product >>> 32)) * 0xd6e8feb86659fd93L;
     }
 
     private static long tag(final UUID epochId) {

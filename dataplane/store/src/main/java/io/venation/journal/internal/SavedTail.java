@@ -1,5 +1,7 @@
 package io.venation.journal.internal;
 
+import io.venation.journal.internal.control.ControlMap;
+import io.venation.journal.internal.state.StateFiles;
 import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -50,20 +52,13 @@ public final class SavedTail {
                 }
             }
         }
-        try (ControlFile saved = ControlFile.create(tail, control.header, control.format(), files)) {
-
-            final ChainPosition end = control.hints.durable.get();
-            saved.hints.written.set(end.sequence(), end.chainHead().toBytes());
-            saved.hints.durable.set(end.sequence(), end.chainHead().toBytes());
-            saved.keeper.update(
-                    state -> {
-                        state.apply(new SiteRole.Follow()); // no writer may continue it by mistake
-                        state.first = first;
-                        state.end = end;
-                    },
-                    files);
-            saved.hints.force(files);
-        }
+        final SiteState state = new SiteState(control.header, true); // no writer may continue it by mistake
+        state.commit = 1;
+        state.format = control.format();
+        state.first = first;
+        state.end = control.get(control.hints.durable);
+        StateFiles.write(tail, state, files);
+        ControlMap.allocate(tail);
         files.forceDirectory(tail);
         files.forceDirectory(directory);
     }

@@ -1,14 +1,6 @@
 package io.venation.journal.internal;
 
-import io.venation.internal.codec.journal.SegmentHeaderDecoder;
-import io.venation.store.StoreException;
-import io.venation.store.internal.StoreFiles;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import org.agrona.concurrent.UnsafeBuffer;
+import java.util.stream.Stream;
 
 /** Lists the valid pairs of version and content in a header page. All segments of a journal have the same one, except that older ones can lack blocks. */
 public enum SegmentFormat {
@@ -31,32 +23,11 @@ public enum SegmentFormat {
         return (short) (content == StreamContent.MESSAGES ? 1 : 0);
     }
 
-    /** Returns the format of a page whose checksum is valid. */
-    static SegmentFormat of(final Path path, final ByteBuffer page) throws StoreException {
-        final SegmentHeaderDecoder decoder = new SegmentHeaderDecoder()
-                .wrap(
-                        new UnsafeBuffer(page),
-                        0,
-                        SegmentHeaderDecoder.BLOCK_LENGTH,
-                        SegmentHeaderDecoder.SCHEMA_VERSION);
-        for (final SegmentFormat format : values()) {
-            if (format.version == decoder.version() && format.contentCode() == decoder.reserved()) {
-                return format;
-            }
-        }
-        throw new StoreException(
-                path,
-                decoder.version() == PACKED_BYTES.version || decoder.version() == PACKED_BLOCKS.version
-                        ? "has the unknown content " + decoder.reserved() + ". Use a later release"
-                        : "has version " + decoder.version() + ". This program reads only versions 1 to 3");
-    }
-
-    /** Returns the format of a file, or null if its header is damaged. */
-    public static SegmentFormat read(final Path path) throws IOException {
-        final ByteBuffer page = ByteBuffer.allocate(SegmentHeader.PAGE_LENGTH);
-        try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.READ)) {
-            StoreFiles.read(channel, page, 0);
-        }
-        return SegmentHeader.decode(path, page.flip()) == null ? null : of(path, page);
+    /** Returns the format with a version and a content, or null. */
+    static SegmentFormat of(final int version, final int contentCode) {
+        return Stream.of(values())
+                .filter(format -> format.version == version && format.contentCode() == contentCode)
+                .findAny()
+                .orElse(null);
     }
 }

@@ -55,15 +55,20 @@ public record SegmentHeader(UUID streamId, Suite suite, int segmentFrames, long 
 
     /** Returns the encoded page, with position 0 and limit 4,096. */
     public ByteBuffer page(final SegmentFormat format) {
+        return page(format.version, format.contentCode());
+    }
+
+    /** Does the same for a file that is no segment. */
+    public ByteBuffer page(final int version, final short contentCode) {
         JvmFlags.require();
         final ByteBuffer page = ByteBuffer.allocate(PAGE_LENGTH);
         final byte[] head = chainHead.toBytes();
         final SegmentHeaderEncoder encoder = new SegmentHeaderEncoder()
                 .wrap(new UnsafeBuffer(page), 0)
                 .putMagic(MAGIC, 0, MAGIC.length)
-                .version(format.version)
+                .version(version)
                 .suite((short) suite.toByte())
-                .reserved(format.contentCode())
+                .reserved(contentCode)
                 .segmentFrames(segmentFrames)
                 .putStreamId(bytes(streamId), 0, 2 * Long.BYTES)
                 .firstSequence(firstSequence)
@@ -107,7 +112,14 @@ public record SegmentHeader(UUID streamId, Suite suite, int segmentFrames, long 
         if ((int) decoder.checksum() != checksum(page) || !isSegment(page.get(0), page.get(1))) {
             return null;
         }
-        SegmentFormat.of(path, page); // rejects an unknown one
+        if (format(page) == null) {
+            throw new StoreException(
+                    path,
+                    decoder.version() == SegmentFormat.PACKED_BYTES.version
+                                    || decoder.version() == SegmentFormat.PACKED_BLOCKS.version
+                            ? "has the unknown content " + decoder.reserved() + ". Use a later release"
+                            : "has version " + decoder.version() + ". This program reads only versions 1 to 3");
+        }
         if (!Suite.isByte(decoder.suite())) {
             throw new StoreException(path, "has the unknown suite " + decoder.suite());
         }
@@ -121,6 +133,26 @@ public record SegmentHeader(UUID streamId, Suite suite, int segmentFrames, long 
                 (int) decoder.segmentFrames(),
                 decoder.firstSequence(),
                 Digest.read(head, 0));
+    }
+
+    /** Returns the format that a page names, or null if it is unknown. */
+    public static SegmentFormat format(final ByteBuffer page) {
+        final SegmentHeaderDecoder decoder = new SegmentHeaderDecoder()
+                .wrap(
+                        new UnsafeBuffer(page),
+                        0,
+                        SegmentHeaderDecoder.BLOCK_LENGTH,
+                        SegmentHeaderDecoder.SCHEMA_VERSION);
+        return SegmentFormat.of(decoder.version(), decoder.reserved());
+    }
+
+    /** Returns the format of a file, or null if its header is damaged. */
+    public static SegmentFormat readFormat(final Path path) throws IOException {
+        final ByteBuffer page = ByteBuffer.allocate(PAGE_LENGTH);
+        try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.READ)) {
+            StoreFiles.read(channel, page, 0);
+        }
+        return decode(path, page.flip()) == null ? null : format(page);
     }
 
     /** Reads the header of a file. Returns null if it is damaged. */

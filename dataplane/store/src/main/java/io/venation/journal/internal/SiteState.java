@@ -1,11 +1,9 @@
 package io.venation.journal.internal;
 
-import io.venation.journal.JournalControl;
-import io.venation.receipt.Suite;
+import io.venation.journal.internal.state.JournalHistory;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,10 +11,13 @@ import java.util.SequencedMap;
 import java.util.UUID;
 
 /**
- * Contains what the decisions about one journal trust, apart from its frames. Change it only inside {@link JournalControl#update}: all
+ * Contains what the decisions about one journal trust, apart from its frames. Change it only inside {@code JournalControl.update}: all
  * other instances are shared between threads.
  */
 public final class SiteState {
+    /** The value of {@link #watermark} with which each durable frame counts. */
+    static final long NO_WATERMARK = (1L << 48) - 1;
+
     private static final int DEPARTURE_LIMIT = 256;
 
     /**
@@ -34,7 +35,7 @@ public final class SiteState {
         }
     }
 
-    /** Number of the last write; 0 if the state is derived from the hints, and was never stored. */
+    /** Number of the last write; 0 if the state was never stored. */
     public long commit;
 
     /** Whether both files are known to have this state durably. It is not stored. */
@@ -56,13 +57,13 @@ public final class SiteState {
     /** The frames before this position were durable here. The control file usually knows a later one. */
     public ChainPosition end;
 
-    /** Whether the frames contain messages. It counts only if the control file is damaged, because a full disk can have refused it. */
-    public boolean hasMessages;
+    /** That of the next segment. All segments have its layout and its content. */
+    public SegmentFormat format = SegmentFormat.PACKED_BYTES;
 
     /** While the frames around a gap are written again: the sequence after them. Otherwise 0. */
     public long refillEnd;
 
-    /** See {@link JournalControl#requireSites}. */
+    /** See {@code JournalControl.requireSites}. */
     public int requiredSites;
 
     /** Whether the last writer needs only the in-sync set. Without an arbiter, {@link #requiredSites} stands for that set. */
@@ -71,26 +72,28 @@ public final class SiteState {
     /** Null without an arbiter. */
     public Members members;
 
-    /** Whether the stream has a peer, see {@link JournalControl#notePeer}. */
+    /** Whether the stream has a peer, see {@code JournalControl.notePeer}. */
     public boolean hasPeer;
 
     public Hold hold = new Hold(List.of(), List.of(), Long.MAX_VALUE);
 
-    /** The {@link Watermark} of this epoch is not below this frame. */
+    /** The {@code Watermark} of this epoch is not below this frame. */
     public long watermark;
 
     /** By the id of each former epoch, the oldest first. */
     public final SequencedMap<UUID, Departure> departures = new LinkedHashMap<>();
 
-    /** The entries of a {@code JournalHistory}, and their checksum. */
-    public byte[] history = {};
-
-    private SiteState() {}
+    public JournalHistory history = JournalHistory.EMPTY;
 
     /** Creates the state of a journal without frames. */
     public SiteState(final SegmentHeader header, final boolean isCopy) {
+        this(header, SiteRole.of(isCopy, null, null, null));
+    }
+
+    /** Does the same with a stored role. */
+    public SiteState(final SegmentHeader header, final SiteRole role) {
         this.header = header;
-        role = SiteRole.of(isCopy, null, null, null);
+        this.role = role;
         lineage = Lineage.of(header.streamId());
         first = header.firstSequence();
         end = new ChainPosition(header.firstSequence(), header.chainHead());
@@ -112,9 +115,9 @@ public final class SiteState {
         return lineage.last();
     }
 
-    /** Returns the end of {@link #history}, which is 0 without an entry. */
-    public long historyChecksum() {
-        return history.length == 0 ? 0 : ByteBuffer.wrap(history).getInt(history.length - Integer.BYTES);
+    /** Returns whether the operator lets the watermark of this original rise without other sites. */
+    boolean isAlone() {
+        return watermark == NO_WATERMARK && isWritable();
     }
 
     /** Returns whether a writer may append. */
@@ -127,7 +130,7 @@ public final class SiteState {
         return isWritable()
                 && !isDeleted()
                 && (members == null
-                        || Watermark.isAlone(this)
+                        || isAlone()
                         || (members.size() > 0 && !members.health().isIsolated()));
     }
 
@@ -159,8 +162,14 @@ public final class SiteState {
                 : 0;
     }
 
-    /** Moves to another epoch. The messages from {@code removedNumber} on are replaced too, whatever the epochs record. */
-    public void enter(final Lineage next, final boolean leads, final long removedNumber) {
+    /** Moves to another epoch. With a fork, which can be null, the journal ends there, whatever the epochs record. */
+    public void enter(final Lineage next, final boolean leads, final JournalHistory.Entry removal) {
+        long removedNumber = Long.MAX_VALUE;
+        if (removal != null) {
+            end = new ChainPosition(removal.sequence(), removal.chainHead());
+            removedNumber = removal.messageNumber() < 0 ? removal.sequence() : removal.messageNumber();
+        }
+        history = history.after(lineage, next, removal);
         role = role.after(new SiteRole.Enter(next, leads), lineage);
         final long fork = Math.min(removedNumber, lineage.fork(next, StreamEpoch::firstNumber));
         departures.replaceAll((_, former) -> new Departure(Math.min(fork, former.firstNumber()), former.isAbandoned()));
@@ -181,15 +190,13 @@ public final class SiteState {
 
     /** Writes all stored fields except the commit. */
     public void write(final DataOutput out) throws IOException {
-        Fields.writeId(out, header.streamId());
-        out.writeByte(header.suite().toByte());
-        out.writeInt(header.segmentFrames());
-        Fields.writePosition(out, new ChainPosition(header.firstSequence(), header.chainHead()));
+        Fields.writeHeader(out, header);
         out.writeBoolean(role.isCopy());
         out.writeByte(requiredSites);
         out.writeLong(first);
         Fields.writePosition(out, end);
-        out.writeBoolean(hasMessages);
+        out.writeByte(format.version);
+        out.writeByte(format.contentCode());
         out.writeLong(refillEnd);
         lineage.write(out);
         if (Fields.writePresence(out, role.fence())) {
@@ -203,8 +210,6 @@ public final class SiteState {
         }
         if (Fields.writePresence(out, request)) {
             Fields.writeId(out, request);
-            out.writeBoolean(false);
-            out.writeUTF("");
         }
         out.writeShort(departures.size());
         for (final Map.Entry<UUID, Departure> departure : departures.entrySet()) {
@@ -212,37 +217,29 @@ public final class SiteState {
             out.writeLong(departure.getValue().firstNumber());
             out.writeBoolean(departure.getValue().isAbandoned());
         }
-        out.writeInt(history.length);
-        out.write(history);
+        final byte[] entries = history.encode();
+        out.writeInt(entries.length);
+        out.write(entries);
         Fields.writeNames(out, hold.sites());
         Fields.writeNames(out, hold.consumers());
         out.writeLong(hold.bytes());
         out.writeLong(watermark);
-        if (followsSet || members != null || hasPeer) {
-            out.writeBoolean(followsSet);
-            if (Fields.writePresence(out, members)) {
-                members.write(out);
-            }
+        out.writeBoolean(followsSet);
+        if (Fields.writePresence(out, members)) {
+            members.write(out);
         }
-        if (hasPeer) {
-            out.writeBoolean(true);
-        }
+        out.writeBoolean(hasPeer);
     }
 
     /** Reads what {@link #write} has written. */
     public static SiteState read(final DataInputStream in, final long commit) throws IOException {
-        final SiteState state = new SiteState();
+        final SiteState state = new SiteState(Fields.readHeader(in), true);
         state.commit = commit;
-        final UUID streamId = Fields.readId(in);
-        final Suite suite = Suite.ofByte(in.readUnsignedByte());
-        final int segmentFrames = in.readInt();
-        final ChainPosition start = Fields.readPosition(in);
-        state.header = new SegmentHeader(streamId, suite, segmentFrames, start.sequence(), start.chainHead());
         final boolean isCopy = in.readBoolean();
         state.requiredSites = in.readByte();
         state.first = in.readLong();
         state.end = Fields.readPosition(in);
-        state.hasMessages = in.readBoolean();
+        state.format = SegmentFormat.of(in.readUnsignedByte(), in.readUnsignedByte());
         state.refillEnd = in.readLong();
         state.lineage = Lineage.read(in);
         state.role = SiteRole.of(
@@ -250,23 +247,16 @@ public final class SiteState {
                 in.readBoolean() ? StreamEpoch.read(in) : null,
                 in.readBoolean() ? in.readUTF() : null,
                 in.readBoolean() ? StreamEpoch.read(in) : null);
-        if (in.readBoolean()) { // earlier releases have also stored the options and the outcome of the command
-            final UUID request = Fields.readId(in);
-            in.readBoolean();
-            in.readUTF();
-            state.request = request.equals(state.epoch().id()) ? null : request;
-        }
+        state.request = in.readBoolean() ? Fields.readId(in) : null;
         for (int count = in.readUnsignedShort(); count > 0; count--) {
             state.departures.put(Fields.readId(in), new Departure(in.readLong(), in.readBoolean()));
         }
-        state.history = in.readNBytes(in.readInt());
+        state.history = JournalHistory.decode(in.readNBytes(in.readInt()));
         state.hold = new Hold(Fields.readNames(in), Fields.readNames(in), in.readLong());
-        state.watermark = in.available() > 0 ? in.readLong() : 0;
-        if (in.available() > 0) {
-            state.followsSet = in.readBoolean();
-            state.members = in.readBoolean() ? Members.read(in) : null;
-        }
-        state.hasPeer = in.available() > 0 && in.readBoolean();
+        state.watermark = in.readLong();
+        state.followsSet = in.readBoolean();
+        state.members = in.readBoolean() ? Members.read(in) : null;
+        state.hasPeer = in.readBoolean();
         return state;
     }
 }

@@ -10,7 +10,7 @@ import java.util.UUID;
  */
 public final class Watermark {
     /** Lets each durable frame count. A state has this value while its original is alone, and a source can announce it. */
-    public static final long ALL = (1L << 48) - 1;
+    public static final long ALL = SiteState.NO_WATERMARK;
 
     private static final int CHECK_BITS = 16;
 
@@ -53,7 +53,11 @@ public final class Watermark {
         if (state.members == null) {
             return counted;
         }
-        return state.epoch().id().equals(epochId) ? Math.min(counted, state.members.confirmed(control, epochId)) : 0;
+        long end = state.epoch().id().equals(epochId) && state.members.isComplete() ? counted : 0;
+        for (int i = 0; i < state.members.awaited().size(); i++) {
+            end = Math.min(end, control.confirmedBy(state.members.awaited().get(i), epochId));
+        }
+        return end;
     }
 
     private static boolean hasOwnSites(final SiteState state) {
@@ -86,6 +90,6 @@ public final class Watermark {
 
     /** Returns whether the operator lets the watermark of this original rise without other sites. */
     public static boolean isAlone(final SiteState state) {
-        return state.watermark == ALL && state.isWritable();
+        return state.isAlone();
     }
 }

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 /** Checks each event in each role. */
 final class SiteRoleTest {
     private static final Lineage OWN = Lineage.of(new UUID(0, 1));
-    private static final Lineage LATER = OWN.withTakeOver(new UUID(0, 2), 0, SegmentHeader.NO_HEAD);
+    private static final Lineage LATER =
+            OWN.with(OWN.last().next(new UUID(0, 2), OWN.last().start(), 0, StreamEpoch.Cause.TAKE_OVER));
     private static final List<SiteRole> ROLES = List.of(
             new SiteRole.Original(),
             new SiteRole.HandingOver("b"),

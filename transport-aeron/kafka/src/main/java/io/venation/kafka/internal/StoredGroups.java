@@ -3,10 +3,10 @@ package io.venation.kafka.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.journal.internal.CommitNote;
+import io.venation.journal.internal.ConsumerPositions;
 import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SharedPosition;
-import io.venation.journal.internal.SharedRoom;
 import io.venation.link.internal.write.SharedCommit;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -89,7 +89,7 @@ final class StoredGroups {
 
     /** Returns whether a group has a position in a partition, even a damaged one. */
     static boolean has(final Topic topic, final String group) throws IOException {
-        return isName(group) && Consumers.isShared(topic.directory, topic.control, consumerName(group));
+        return isName(group) && ConsumerPositions.isShared(topic.directory, topic.control, consumerName(group));
     }
 
     /** The rule gets a removed position as the offered one. */
@@ -114,7 +114,7 @@ final class StoredGroups {
 
     /** If a partition has no room for a new group, lets one expire early. A group that has been in use for long is kept for as long again. */
     void makeRoom(final Topic topic) throws IOException {
-        if (new SharedRoom(topic.directory, topic.control).isFull()) {
+        if (new SharedFile.Room(topic.directory, topic.control).isFull()) {
             final Optional<Map.Entry<String, SharedPosition>> weakest = expiring(topic).entrySet().stream()
                     .filter(entry -> !groups.hasMembers(entry.getKey()))
                     .min(Comparator.comparingLong(

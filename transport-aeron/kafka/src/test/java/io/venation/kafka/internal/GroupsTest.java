@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.venation.SmallDisk;
 import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.SharedFile;
-import io.venation.journal.internal.SharedRoom;
 import io.venation.link.LinkConsumer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -176,13 +175,14 @@ final class GroupsTest extends SingleSite {
             other.moveTo(1);
             assertEquals(Errors.NONE, wire.commit(Wire.commitRequest("billing", 1, -1)));
             wire.call(request("", "range").setSessionTimeoutMs(600_000), 3);
-            final int count = SharedRoom.FILE_LIMIT + 10;
+            final int count = SharedFile.Room.FILE_LIMIT + 10;
             for (int i = 0; i < count; i++) {
                 assertEquals(Errors.NONE, wire.commit(Wire.commitRequest("run-" + i, 0, -1)));
             }
             assertEquals(List.of(-1L, 0L), List.of(wire.committed("run-0"), wire.committed("run-" + (count - 1))));
             assertEquals(
-                    SharedRoom.FILE_LIMIT, Consumers.names(broker.directory).size());
+                    SharedFile.Room.FILE_LIMIT,
+                    Consumers.names(broker.directory).size());
             broker.endpoint.expireGroups(System.currentTimeMillis() + TimeUnit.DAYS.toMillis(6));
             assertEquals(0L, wire.committed("run-" + (count - 1)));
             broker.endpoint.expireGroups(System.currentTimeMillis() + TimeUnit.DAYS.toMillis(30));

@@ -5,24 +5,26 @@ import io.venation.internal.codec.journal.JournalControlEncoder;
 import io.venation.internal.codec.journal.PeerEntryEncoder;
 import io.venation.journal.internal.DiskMonitors;
 import io.venation.journal.internal.SegmentHeader;
-import io.venation.journal.internal.SiteState;
-import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.Timing;
 import io.venation.nativehash.internal.Futex;
+import io.venation.store.StoreException;
 import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Maps the control file, and reads and writes its hints. The file has its full length from the start, so a full disk cannot interrupt a
- * write to it. Any thread.
+ * Maps the control file, a cache that the processes of a journal share. A file of zeroes is a valid, empty cache. It has its full length
+ * from the start, so a full disk cannot interrupt a write to it. Any thread.
  *
  * <pre>
  *   0          4,096         8,192                 40,960                                  565,248
@@ -34,29 +36,33 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class ControlMap implements AutoCloseable {
     public static final String NAME = "control";
+
+    /** In the header. No segment has this version, so a release that would trust the file refuses it. */
+    public static final int VERSION = 4;
+
     public static final int PEER_LIMIT = 64;
     public static final long NOT_DAMAGED = -1;
 
     private static final int POSITIONS_OFFSET = SegmentHeader.PAGE_LENGTH;
-    private static final int FIRST_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.firstSequenceEncodingOffset();
     private static final int DAMAGED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.damagedSequenceEncodingOffset();
     private static final int DAMAGED_AGAIN_OFFSET =
             POSITIONS_OFFSET + JournalControlEncoder.damagedAgainEncodingOffset();
     private static final int WRITTEN_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.writtenBeforeEncodingOffset();
     private static final int DURABLE_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.durableBeforeEncodingOffset();
-    private static final int IS_COPY_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.isCopyEncodingOffset();
     public static final int REFUSED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.refusedDatagramsEncodingOffset();
-    private static final int REQUIRED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.requiredSitesEncodingOffset();
 
-    public static final int MESSAGES_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.hasMessagesEncodingOffset();
     private static final int REWINDING_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.isRewindingEncodingOffset();
-    private static final int GENERATION_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.generationEncodingOffset();
-    private static final int HISTORY_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.historyChecksumEncodingOffset();
     private static final int FILES_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.fileChangesEncodingOffset();
 
-    private static final int STAMP_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.stampEncodingOffset();
-    private static final int STAMP_CHECK_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.stampCheckEncodingOffset();
-
+    private static final int COMMIT_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.stateCommitEncodingOffset();
+    private static final int TAG_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.positionsTagEncodingOffset();
+    private static final int WRITTEN_CHECK_OFFSET =
+            POSITIONS_OFFSET + JournalControlEncoder.writtenCheckEncodingOffset();
+    private static final int DURABLE_CHECK_OFFSET =
+            POSITIONS_OFFSET + JournalControlEncoder.durableCheckEncodingOffset();
+    private static final int PUBLICATIONS_OFFSET =
+            POSITIONS_OFFSET + JournalControlEncoder.publicationsEncodingOffset();
+    private static final int FAILED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.failedForceEncodingOffset();
     private static final int RECENT_TIMES_OFFSET = POSITIONS_OFFSET + 2_048;
     private static final int RECENT_TIME_COUNT = 256;
     /** If the two times of a frame differ by more, the exact one belongs to another frame. */
@@ -72,8 +78,8 @@ public final class ControlMap implements AutoCloseable {
     public static final int TIME_COUNT = 65_536;
     public static final int LENGTH = TIMES_OFFSET + TIME_COUNT * Long.BYTES;
 
-    /** Value of a field that is true. Most of its bits decide, because a disk can change one. */
-    public static final long ALL_BITS = -1;
+    /** Value of a field that is true. No changed bit turns 0 into it. */
+    private static final long ALL_BITS = -1;
 
     /** Without a futex, a thread sleeps for this part of its timeout. */
     private static final int POLL_DIVISOR = 16;
@@ -95,16 +101,72 @@ public final class ControlMap implements AutoCloseable {
     public final ControlSignal signal;
     private final Arena arena = Arena.ofShared();
     private final Path directory;
+
+    /** Null if the memory belongs only to this object. */
     private final Object fileKey;
 
-    public ControlMap(final Path directory, final FileChannel channel, final FileChannel.MapMode mode)
-            throws IOException {
+    /** Maps a file, or copies one that is too short or null. */
+    private ControlMap(final Path directory, final FileChannel channel, final boolean isWritable) throws IOException {
         this.directory = directory;
-        fileKey = StoreFiles.fileKey(directory.resolve(NAME));
-        signal = ControlSignal.of(fileKey);
-        memory = channel.map(mode, 0, LENGTH, arena);
-        written = new ControlPosition(memory, WRITTEN_OFFSET);
-        durable = new ControlPosition(memory, DURABLE_OFFSET);
+        if (channel != null && channel.size() >= LENGTH) {
+            fileKey = StoreFiles.fileKey(directory.resolve(NAME));
+            memory = channel.map(
+                    isWritable ? FileChannel.MapMode.READ_WRITE : FileChannel.MapMode.READ_ONLY, 0, LENGTH, arena);
+        } else {
+            final ByteBuffer rest = ByteBuffer.allocate(TIMES_OFFSET);
+            if (channel != null) {
+                StoreFiles.read(channel, rest, 0);
+            }
+            fileKey = null;
+            memory = arena.allocate(LENGTH, Long.BYTES)
+                    .copyFrom(MemorySegment.ofArray(rest.array()))
+                    .asReadOnly();
+        }
+        signal = ControlSignal.of(fileKey == null ? this : fileKey);
+        written = new ControlPosition(memory, WRITTEN_OFFSET, WRITTEN_CHECK_OFFSET);
+        durable = new ControlPosition(memory, DURABLE_OFFSET, DURABLE_CHECK_OFFSET);
+    }
+
+    /** Maps the file, for writing if this user may. Without a whole file, the cache is private and read-only. */
+    public static ControlMap open(final Path directory) throws IOException {
+        synchronized (MONITORS.of(directory)) {
+            final boolean isWritable = Files.isWritable(directory.resolve(NAME));
+            try (FileChannel channel = StoreFiles.openExisting(directory.resolve(NAME), isWritable)) {
+                return new ControlMap(directory, channel, isWritable);
+            } catch (final NoSuchFileException _) {
+                return new ControlMap(directory, null, false);
+            }
+        }
+    }
+
+    /** Returns whether the file exists, with its full length. */
+    public static boolean isAllocated(final Path directory) throws IOException {
+        return Files.isRegularFile(directory.resolve(NAME)) && Files.size(directory.resolve(NAME)) >= LENGTH;
+    }
+
+    /** Fills a missing or short file with zeroes. That decides nothing, so it needs no lock of the journal. */
+    public static void allocate(final Path directory) throws IOException {
+        if (isAllocated(directory)) {
+            return;
+        }
+        synchronized (MONITORS.of(directory)) {
+            try (FileChannel file = StoreFiles.open(
+                            directory.resolve(NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                    SystemLock _ = SystemLock.take(file)) {
+                StoreFiles.writeZeroes(file, file.size(), Math.max(0, LENGTH - file.size()));
+            }
+        }
+    }
+
+    /** Returns whether the file has a header. It gets that after the first state. */
+    public static boolean hasHeader(final Path directory) throws IOException {
+        synchronized (MONITORS.of(directory)) {
+            final ByteBuffer page = ByteBuffer.allocate(SegmentHeader.PAGE_LENGTH);
+            try (FileChannel channel = StoreFiles.open(directory.resolve(NAME), StandardOpenOption.READ)) {
+                StoreFiles.read(channel, page, 0);
+            }
+            return !page.flip().equals(ByteBuffer.allocate(page.limit()));
+        }
     }
 
     /** Excludes the changes of all other threads and processes. */
@@ -117,94 +179,60 @@ public final class ControlMap implements AutoCloseable {
         }
     }
 
+    /** Throws if the other processes no longer use this cache. */
     public void requireInPlace() throws IOException {
+        if (fileKey == null && (isAllocated(directory) || !Files.isDirectory(directory))) {
+            throw new StoreException(
+                    directory, "was deleted or replaced while this process used it. Start the command again");
+        }
         StoreFiles.requireInPlace(directory.resolve(NAME), fileKey);
     }
 
-    /** Returns whether the hints agree with a state. */
-    public boolean describes(final SiteState state) {
-        return stamp() == state.commit
-                && roleHint() == roleHint(state)
-                && firstHint() == state.first
-                && historyHint() == state.historyChecksum();
+    /** Tells all processes that a state is durable in both files. */
+    public void describe(final SegmentHeader header, final long commit) {
+        memory.copyFrom(MemorySegment.ofBuffer(header.page(VERSION, (short) 0)));
+        stateCommit(commit);
     }
 
-    private static long roleHint(final SiteState state) {
-        return !state.role().leads() ? ALL_BITS : 0;
+    /** Returns the commit of the last state, which is negative until that is durable. */
+    public long stateCommit() {
+        return get(COMMIT_OFFSET);
     }
 
-    /** Sets the hints for a state that is durable. */
-    public void describe(final SiteState state) {
-        set(IS_COPY_OFFSET, roleHint(state));
-        set(FIRST_OFFSET, state.first);
-        set(HISTORY_OFFSET, state.historyChecksum());
-        stamp(state.commit);
-    }
-
-    /** Returns the commit of the state that the hints describe, or 0 if it is unknown. */
-    public long stamp() {
-        final long stamp = get(STAMP_OFFSET);
-        return stamp == ~get(STAMP_CHECK_OFFSET) ? Math.max(0, stamp) : 0;
-    }
-
-    public void stamp(final long commit) {
-        final boolean isNew = stamp() != commit;
-        set(STAMP_OFFSET, commit);
-        set(STAMP_CHECK_OFFSET, ~commit);
-        if (isNew) {
+    public void stateCommit(final long commit) {
+        if (stateCommit() != commit) {
+            set(COMMIT_OFFSET, commit);
             signal.send(ControlSignal.Change.STATE);
         }
     }
 
-    public long roleHint() {
-        return get(IS_COPY_OFFSET);
+    /** Returns a hash of the stream and the generation to which the positions belong. */
+    public long tag() {
+        return get(TAG_OFFSET);
     }
 
-    public boolean hintsCopy() {
-        return isSet(IS_COPY_OFFSET);
+    public void tag(final long tag) {
+        set(TAG_OFFSET, tag);
     }
 
-    public long firstHint() {
-        return get(FIRST_OFFSET);
+    /** Returns a number that changes after the holder of the lock has made the positions anew. */
+    public long publications() {
+        return get(PUBLICATIONS_OFFSET);
     }
 
-    public void firstHint(final long sequence) {
-        set(FIRST_OFFSET, sequence);
+    public void onPublished() {
+        add(PUBLICATIONS_OFFSET, 1);
     }
 
-    public int requiredSitesHint() {
-        final long count = get(REQUIRED_OFFSET);
-        return count < 0 || count > PEER_LIMIT ? 0 : (int) count;
+    /** Returns whether frames can be readable, although no force would make them durable. */
+    public boolean hasFailedForce() {
+        return get(FAILED_OFFSET) == ALL_BITS;
     }
 
-    public void requiredSitesHint(final int count) {
-        set(REQUIRED_OFFSET, count);
-    }
-
-    public boolean hintsMessages() {
-        return isSet(MESSAGES_OFFSET);
-    }
-
-    public void content(final StreamContent content) {
-        set(MESSAGES_OFFSET, content == StreamContent.MESSAGES ? ALL_BITS : 0);
-    }
-
-    public long generationHint() {
-        final long first = get(GENERATION_OFFSET);
-        final long second = get(GENERATION_OFFSET + (long) Long.BYTES);
-        final long third = get(GENERATION_OFFSET + 2L * Long.BYTES);
-        return (first & second) | (first & third) | (second & third); // the disk can change one copy
-    }
-
-    public void generation(final long generation) {
-        for (long copy = 0; copy < 3; copy++) {
-            set(GENERATION_OFFSET + copy * Long.BYTES, generation);
+    public void hasFailedForce(final boolean hasFailed) {
+        if (isWritable()) {
+            set(FAILED_OFFSET, hasFailed ? ALL_BITS : 0);
         }
-    }
-
-    /** Returns the {@link SiteState#historyChecksum()} of the state that the hints describe. */
-    public long historyHint() {
-        return get(HISTORY_OFFSET);
     }
 
     /** Returns a number that changes after the writer has removed segments or frames that it will write anew. */
@@ -217,7 +245,7 @@ public final class ControlMap implements AutoCloseable {
     }
 
     public boolean isRewinding() {
-        return isSet(REWINDING_OFFSET);
+        return get(REWINDING_OFFSET) == ALL_BITS;
     }
 
     public void isRewinding(final boolean isRewinding) {
@@ -279,10 +307,6 @@ public final class ControlMap implements AutoCloseable {
                 files.force(path, file);
             }
         }
-    }
-
-    private boolean isSet(final long offset) {
-        return Long.bitCount(get(offset)) > Long.SIZE / 2;
     }
 
     public long get(final long offset) {

@@ -13,7 +13,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.agrona.BitUtil;
 
@@ -32,27 +35,63 @@ public final class StateFiles {
     public static final List<String> NAMES = List.of("state-0", "state-1");
 
     private static final byte[] MAGIC = "VENSITE".getBytes(StandardCharsets.US_ASCII);
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
     private static final int CHECKSUM_OFFSET = 8;
     private static final int LENGTH_OFFSET = 12;
     private static final int COMMIT_OFFSET = 16;
     private static final int STATE_OFFSET = 24;
     private static final int FILE_LIMIT = 16 << 20;
 
+    /** The valid content of one file. */
+    private record Copy(int version, long commit, byte[] content) {}
+
     private StateFiles() {}
 
-    /** Returns the latest state, or null if both files are missing or damaged. It is settled if both have it. */
-    public static SiteState read(final Path directory) throws IOException {
-        final SiteState first = readFile(directory.resolve(NAMES.get(0)));
-        final SiteState second = readFile(directory.resolve(NAMES.get(1)));
-        if (first == null || second == null) {
-            return first == null ? second : first;
-        }
-        first.isSettled = first.commit == second.commit;
-        return first.commit >= second.commit ? first : second;
+    /** Returns whether one of the files is valid. */
+    public static boolean exist(final Path directory) throws IOException {
+        return !copies(directory).isEmpty();
     }
 
-    private static SiteState readFile(final Path path) throws IOException {
+    /**
+     * Returns the latest state, or null without a journal. It is settled if both files have it. The state of an earlier release is
+     * converted in memory, and the next {@link #write} stores it.
+     */
+    public static SiteState read(final Path directory) throws IOException {
+        final List<Copy> copies = copies(directory);
+        if (isCurrent(copies)) {
+            final Copy latest = copies.getLast();
+            final SiteState state = SiteState.read(Fields.decoder(latest.content), latest.commit);
+            state.isSettled = copies.size() == NAMES.size() && copies.getFirst().commit == latest.commit;
+            return state;
+        }
+        try {
+            final SiteState converted = copies.isEmpty()
+                    ? Migration.read(directory, null, 0)
+                    : Migration.read(directory, copies.getLast().content, copies.getLast().commit);
+            if (!isCurrent(copies(directory))) {
+                return converted;
+            }
+        } catch (final StoreException e) {
+            if (!isCurrent(copies(directory))) {
+                throw e;
+            }
+        }
+        return read(directory); // another process has migrated the journal meanwhile
+    }
+
+    private static boolean isCurrent(final List<Copy> copies) {
+        return !copies.isEmpty() && copies.getLast().version == VERSION;
+    }
+
+    /** Returns the valid files, the latest one last. */
+    private static List<Copy> copies(final Path directory) throws IOException {
+        return Stream.of(readFile(directory.resolve(NAMES.get(0))), readFile(directory.resolve(NAMES.get(1))))
+                .filter(Objects::nonNull)
+                .sorted(Comparator.comparingLong(Copy::commit))
+                .toList();
+    }
+
+    private static Copy readFile(final Path path) throws IOException {
         final ByteBuffer bytes;
         try (FileChannel file = StoreFiles.open(path, StandardOpenOption.READ)) {
             bytes = ByteBuffer.allocate((int) Math.min(file.size(), FILE_LIMIT));
@@ -66,12 +105,14 @@ public final class StateFiles {
                 || bytes.getInt(CHECKSUM_OFFSET) != checksum(bytes, length)) {
             return null;
         }
-        if (bytes.get(MAGIC.length) != VERSION) {
-            throw new StoreException(path, "has version " + bytes.get(MAGIC.length) + ". Use a later release");
+        final int version = Byte.toUnsignedInt(bytes.get(MAGIC.length));
+        if (version > VERSION) {
+            throw new StoreException(path, "has version " + version + ". Use a later release");
         }
-        return SiteState.read(
-                Fields.decoder(Arrays.copyOfRange(bytes.array(), STATE_OFFSET, STATE_OFFSET + length)),
-                bytes.getLong(COMMIT_OFFSET));
+        return new Copy(
+                version,
+                bytes.getLong(COMMIT_OFFSET),
+                Arrays.copyOfRange(bytes.array(), STATE_OFFSET, STATE_OFFSET + length));
     }
 
     private static int checksum(final ByteBuffer bytes, final int length) {
@@ -92,8 +133,8 @@ public final class StateFiles {
                 .putLong(COMMIT_OFFSET, state.commit)
                 .put(STATE_OFFSET, content);
         bytes.putInt(CHECKSUM_OFFSET, checksum(bytes, content.length));
-        final SiteState first = readFile(directory.resolve(NAMES.get(0)));
-        final SiteState second = readFile(directory.resolve(NAMES.get(1)));
+        final Copy first = readFile(directory.resolve(NAMES.get(0)));
+        final Copy second = readFile(directory.resolve(NAMES.get(1)));
         final boolean isSecondWorse = first != null && (second == null || second.commit < first.commit);
         for (final String name : isSecondWorse ? NAMES.reversed() : NAMES) { // a torn write must leave the better file
             final Path path = directory.resolve(name);

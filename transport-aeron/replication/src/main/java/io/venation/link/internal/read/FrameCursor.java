@@ -111,17 +111,15 @@ public final class FrameCursor implements AutoCloseable {
         if (count == JournalReader.NOT_KEPT && next >= control.first()) {
             onMissing();
         }
-        if (count == 0 && control.hiddenFrom() != JournalControl.NOT_DAMAGED) {
-            throw new StoreException(
-                    directory,
-                    "its control file does not show the frames from " + next
-                            + " on. Repair it as its owner: venation link verify " + directory);
+        final IOException problem = count == 0 ? control.endProblem() : null;
+        if (problem != null) {
+            throw problem;
         }
         if (count == 0 && lacksEnd()) {
             return JournalReader.NOT_KEPT;
         }
         if (count == 0 && System.nanoTime() - checkedNs >= CHECK_NS) { // no writer uses a replaced control file
-            final boolean hasMore = control.recoverHidden(directory);
+            final boolean hasMore = control.refresh();
             checkedNs = System.nanoTime();
             return hasMore ? fetch() : 0;
         }

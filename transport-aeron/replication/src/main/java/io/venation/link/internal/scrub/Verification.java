@@ -44,7 +44,7 @@ public record Verification(long frameCount, List<Long> damaged) {
             }
             control.set(Gauge.DAMAGED_SEGMENTS, damaged.size());
             control.set(Gauge.SCRUBBED_MS, clock.time());
-            if (control.hiddenFrom() != JournalControl.NOT_DAMAGED || control.expectedEnd() > control.durable()) {
+            if (control.endProblem() != null || control.expectedEnd() > control.durable()) {
                 damaged.add(control.durable());
             }
             final long absentCount = JournalGap.list(directory).stream()

@@ -603,7 +603,7 @@ final class Seat {
                 || !control.state().lineage.contains(row.epochId())
                 || control.durable() < Math.max(row.position(), control.expectedEnd())
                 || control.damaged() != JournalControl.NOT_DAMAGED
-                || control.hiddenFrom() != JournalControl.NOT_DAMAGED
+                || control.endProblem() != null
                 || (control.written() > 0 && control.written() == control.first())) {
             return null;
         }

@@ -4,7 +4,6 @@ import io.venation.file.internal.target.FileCommitter;
 import io.venation.frame.internal.PrintableText;
 import io.venation.internal.PrivateFiles;
 import io.venation.journal.FrameJournal;
-import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.Members;
@@ -445,7 +444,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
         publish(
                 known == null ? Report.Kind.UNKNOWN : Report.Kind.JOURNAL,
                 known,
-                journal != null && served.control.hiddenFrom() == JournalControl.NOT_DAMAGED,
+                journal != null && served.control.endProblem() == null,
                 fault);
     }
 

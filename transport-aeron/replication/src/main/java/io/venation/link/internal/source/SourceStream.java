@@ -11,6 +11,7 @@ import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.JournalRepair;
 import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SegmentFormat;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamContent;
@@ -102,6 +103,11 @@ public final class SourceStream implements AutoCloseable {
                     throw e;
                 }
             }
+        }
+        try {
+            FrameJournal.recover(directory, env.kernels(), env.epochClock());
+        } catch (final IOException _) {
+            // the intact frames can be served, and the next check reports the cause
         }
         control = JournalControl.open(directory);
         if (!control.isWritable()) {
@@ -238,7 +244,9 @@ public final class SourceStream implements AutoCloseable {
         control.force(); // the alert keeps the repair from trusting that end
         control.update(state -> {
             state.end = end.sequence() > state.end.sequence() ? end : state.end;
-            state.hasMessages |= hasMessages && !control.isContentDecided();
+            if (hasMessages && !control.isContentDecided() && state.format.content == StreamContent.BYTES) {
+                state.format = SegmentFormat.PACKED_MESSAGES;
+            }
         });
         FrameJournal.recover(directory, env.kernels(), env.epochClock());
     }

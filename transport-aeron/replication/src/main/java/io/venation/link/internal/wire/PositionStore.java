@@ -3,7 +3,6 @@ package io.venation.link.internal.wire;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SharedPosition;
-import io.venation.journal.internal.SharedRoom;
 import io.venation.link.internal.wire.ConsumerExchange.Sender;
 import io.venation.store.StoreException;
 import java.io.IOException;
@@ -16,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Merges the positions of a peer into the files. The thread of the lane adds them, and a worker stores them. */
 final class PositionStore {
     /** The consumers and the reserved positions. */
-    private static final int NAME_LIMIT = 2 * SharedRoom.FILE_LIMIT;
+    private static final int NAME_LIMIT = 2 * SharedFile.Room.FILE_LIMIT;
 
     private final Sender sender;
     private final UUID streamId;
@@ -100,7 +99,7 @@ final class PositionStore {
         } catch (final StoreException e) {
             if (sender == Sender.SINK) { // another attempt would fail too
                 unstored.remove(name, position);
-            } else if (new SharedRoom(directory, control)
+            } else if (new SharedFile.Room(directory, control)
                     .forgetOldest((other, stored) -> stored.note() != null && !announced.contains(other))) {
                 return false; // that group has expired while this site was away
             }

@@ -115,7 +115,7 @@ final class ReaderProgram extends Program {
     int turn() throws IOException {
         final int count = poll();
         isAtEnd = count == 0;
-        if (isAtEnd && reader.control().recoverHidden(directory)) { // the reader does that once in a real second
+        if (isAtEnd && reader.control().refresh()) { // the reader does that once in a real second
             isAtEnd = false;
             return 1;
         }

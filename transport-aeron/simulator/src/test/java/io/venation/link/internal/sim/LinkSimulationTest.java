@@ -238,10 +238,7 @@ final class LinkSimulationTest {
     @Test
     @Tag("slow")
     void shouldFindControlFileThatHidesMessages() throws ReflectiveOperationException {
-        new PlantedBug(
-                        "io.venation.journal.FrameJournal",
-                        "recover(Ljava/nio/file/Path;",
-                        code -> code.iconst_1().ireturn())
+        new PlantedBug("io.venation.journal.JournalControl", "findEnd(", CodeBuilder::return_)
                 .assertFound(118, "without an error");
     }
 

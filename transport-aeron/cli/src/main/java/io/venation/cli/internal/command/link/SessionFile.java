@@ -47,8 +47,7 @@ final class SessionFile implements AutoCloseable {
         path = directory.resolve(NAME);
         try (JournalControl control = JournalControl.open(directory)) {
             generation = control.generation();
-            final List<JournalHistory.Entry> takeOvers =
-                    JournalHistory.of(control.state()).takeOvers();
+            final List<JournalHistory.Entry> takeOvers = control.state().history.takeOvers();
             takeOver = takeOvers.isEmpty()
                     ? SessionMark.NO_TAKE_OVER
                     : takeOvers.getLast().id();

@@ -10,8 +10,10 @@ import io.venation.cli.Forked;
 import io.venation.cli.internal.text.StatusJson;
 import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.FrameLocation;
 import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.metrics.Metric;
 import io.venation.transfer.Turns;
 import java.io.ByteArrayOutputStream;
@@ -256,7 +258,18 @@ final class LinkMessagesCommandTest {
         Turns.until(() -> out.toString(ISO_8859_1).equals("a\nb\n"));
         try (FrameJournal journal = FrameJournal.open(directory, Kernels.select(), SystemEpochClock.INSTANCE, true)) {
             journal.rewind(
-                    1, journal.control().state().lineage.withTakeOver(UUID.randomUUID(), 2, SegmentHeader.NO_HEAD));
+                    1,
+                    journal.control()
+                            .state()
+                            .lineage
+                            .with(journal.control()
+                                    .state()
+                                    .epoch()
+                                    .next(
+                                            UUID.randomUUID(),
+                                            new ChainPosition(2, SegmentHeader.NO_HEAD),
+                                            0,
+                                            StreamEpoch.Cause.TAKE_OVER)));
         }
         final String problem = "from 1 to 1, which a rewind has moved to";
         assertEnds(1, problem, new CommandRun(read.get(), out.toByteArray(), err.toString(ISO_8859_1)));
