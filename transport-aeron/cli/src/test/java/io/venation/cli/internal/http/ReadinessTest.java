@@ -3,8 +3,10 @@ package io.venation.cli.internal.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.SiteView;
 import io.venation.link.internal.SiteView.Membership;
 import io.venation.link.internal.wire.Report;
@@ -23,7 +25,8 @@ final class ReadinessTest {
     private static final Report NOTHING = Report.of("site", Report.Kind.NOTHING);
     private static final UUID STREAM_ID = new UUID(1, 1);
     private static final Lineage FIRST = Lineage.of(STREAM_ID);
-    private static final Lineage SECOND = FIRST.withTakeOver(new UUID(2, 2), 10, SegmentHeader.NO_HEAD);
+    private static final Lineage SECOND = FIRST.with(FIRST.last()
+            .next(new UUID(2, 2), new ChainPosition(10, SegmentHeader.NO_HEAD), 0, StreamEpoch.Cause.TAKE_OVER));
 
     private final Readiness readiness = new Readiness(0);
     private final Map<String, Report> own = new HashMap<>();
