@@ -4,6 +4,7 @@ import io.venation.file.internal.target.FileCommitter;
 import io.venation.frame.internal.PrintableText;
 import io.venation.internal.PrivateFiles;
 import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.Members;
@@ -44,6 +45,9 @@ import org.agrona.CloseHelper;
 /** One stream of a site: opens or creates its journal, follows the best peer while it is a copy, and makes its report. */
 final class SiteStream extends StreamContext implements AutoCloseable {
     private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
+    /** Of a stream that is {@linkplain #isAtRest at rest}. Only its files and the permissions can then change unannounced. */
+    private static final long REST_NS = TimeUnit.SECONDS.toNanos(4);
+
     /** During a promotion, so that its timeouts and the end of a connection count soon. */
     private static final long BUSY_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -71,6 +75,9 @@ final class SiteStream extends StreamContext implements AutoCloseable {
 
     private SiteState decided;
     private long dueNs;
+
+    /** Until then, a due decision is skipped if the journal is as reported. */
+    private long restNs;
 
     /** When the files of the identity are checked next. */
     private long identityNs;
@@ -133,6 +140,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
     /** Makes the next decision due. */
     void wake() {
         dueNs = site.env.clock().nanoTime();
+        restNs = dueNs;
     }
 
     /** Throws for a mistake of the user. The site outlasts other errors, because its other streams must run. */
@@ -157,10 +165,15 @@ final class SiteStream extends StreamContext implements AutoCloseable {
         if (replica.isBusy() || roles.hasCalls()) {
             site.hurry();
         }
-        if (!isCalled && !isChanged && nowNs - dueNs < 0 && !following.hasFailed()) {
+        final boolean hasCause = isCalled || isChanged || following.hasFailed();
+        if (!hasCause && nowNs - dueNs < 0) {
             return;
         }
         dueNs = nowNs + CHECK_NS;
+        if (!hasCause && nowNs - restNs < 0 && isAsReported()) {
+            return;
+        }
+        restNs = nowNs;
         try {
             try {
                 open();
@@ -180,6 +193,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
                 publish(allows(Order.CREATE) ? Report.Kind.CREATING : Report.Kind.NOTHING, null, true, "");
             } else {
                 describe(site.group.fault());
+                restNs = isAtRest() ? nowNs + REST_NS : nowNs;
             }
         } catch (final IOException | UncheckedIOException e) {
             final IOException cause =
@@ -192,6 +206,34 @@ final class SiteStream extends StreamContext implements AutoCloseable {
                 describe(FileCommitter.reason(cause));
             }
         }
+    }
+
+    /** Returns whether all peers are connected and in this epoch, and this site is the original or follows it. No timer then runs. */
+    private boolean isAtRest() {
+        final SiteState state = served.control.state();
+        final Report source = following.link() == null ? null : reportOf(following.link());
+        return !replica.isBusy()
+                && state.isSettled
+                && (state.isWritable()
+                        ? source == null
+                        : source != null
+                                && source.journal() != null
+                                && source.journal().isOriginal())
+                && site.links.stream()
+                        .map(this::reportOf)
+                        .allMatch(peer -> peer != null
+                                && peer.journal() != null
+                                && peer.journal().lineage().equals(state.lineage));
+    }
+
+    private boolean isAsReported() {
+        final Report.Journal reported = report.journal();
+        return served != null
+                && reported != null
+                && reported.durable() == served.control.durable()
+                && reported.first() == served.control.first()
+                && served.control.damaged() == JournalControl.NOT_DAMAGED
+                && served.control.expectedEnd() <= reported.durable();
     }
 
     private void create(final long nowNs) throws IOException {

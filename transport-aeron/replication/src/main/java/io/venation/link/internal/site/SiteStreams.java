@@ -303,7 +303,9 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
 
     @Override
     public void onEnd(final ReportExchange from) {
-        site.exchanges.remove(from);
+        if (site.exchanges.remove(from)) {
+            streams.all().forEach(SiteStream::wake);
+        }
     }
 
     /** Ends the connections to the peers, and releases the journals. Close the connections from the peers first. */
