@@ -271,6 +271,7 @@ final class LinkRunCommandTest {
         a.forEach(stream -> stream.write(LOCAL, "lost"));
         for (final JournalCommands stream : b) {
             Files.delete(stream.directory().resolve("run/venation.lock"));
+            Files.deleteIfExists(stream.directory().resolve("run/probe"));
             Files.delete(stream.directory().resolve("run")); // otherwise the command waits for a service
             stream.out("promote --force");
             stream.write(LOCAL, "two");
