@@ -34,7 +34,7 @@ final class Readiness {
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(30);
 
     /** Why a round has failed. An equal value in a later round means that the site has made no progress. */
-    private record Obstacle(String text, String stream, long durable) {
+    private record Obstacle(String text, String stream, long progress) {
         Obstacle(final String text) {
             this(text, "", 0);
         }
@@ -88,7 +88,7 @@ final class Readiness {
 
     /** An original can have good reasons not to admit a copy that has caught up, for example that it lacks the permission to promote. */
     private static boolean isFutile(final Obstacle obstacle, final SiteView site) {
-        return obstacle.text().equals(NO_MEMBER) || site.peers().stream().anyMatch(Map::isEmpty);
+        return obstacle.text().equals(NO_MEMBER) || absentCount(site) > 0;
     }
 
     private void beginRound(final SiteView site, final long nowNs) {
@@ -118,16 +118,22 @@ final class Readiness {
 
     private Obstacle findOther(final SiteView site, final long nowNs) {
         if (!problem.isEmpty() && !names.equals(site.streams().keySet())) { // the round has missed a stream
-            return new Obstacle(BEHIND);
+            return new Obstacle(hasBeenReady ? BEHIND : STARTING);
         }
-        if (!hasBeenReady && nowNs - startNs < PATIENCE_NS && !names.stream().allMatch(name -> isSettled(site, name))) {
-            return new Obstacle(AWAITS_PEERS);
+        if (site.membership() != SiteView.Membership.COMPLETE) {
+            return new Obstacle(
+                    site.membership() == SiteView.Membership.INCOMPLETE ? NO_MEMBER : NO_ARBITER,
+                    "",
+                    absentCount(site));
         }
-        return switch (site.membership()) {
-            case COMPLETE -> null;
-            case INCOMPLETE -> new Obstacle(NO_MEMBER);
-            case NO_ANSWER -> new Obstacle(NO_ARBITER);
-        };
+        final boolean mayAwaitPeers = !hasBeenReady && nowNs - startNs < PATIENCE_NS;
+        return mayAwaitPeers && !names.stream().allMatch(name -> isSettled(site, name))
+                ? new Obstacle(AWAITS_PEERS)
+                : null;
+    }
+
+    private static long absentCount(final SiteView site) {
+        return site.peers().stream().filter(Map::isEmpty).count();
     }
 
     /** Returns whether this site follows an original, or all peers have answered and the stream needs no other original. */

@@ -84,6 +84,23 @@ final class ReadinessTest {
     }
 
     @Test
+    void shouldWaitOnlyOnceForAbsentPeersAndTheSet() {
+        set(copy(10), null, null);
+        membership = Membership.INCOMPLETE;
+        assertNotReadyFor(30);
+        assertEquals(READY, after(3));
+    }
+
+    @Test
+    void shouldGiveALateOriginalTimeToAdmitThisSite() {
+        set(copy(10), null, null);
+        membership = Membership.INCOMPLETE;
+        assertNotReadyFor(29);
+        peer.put(STREAM, original(10));
+        assertNotReadyFor(30);
+    }
+
+    @Test
     void shouldBeReadyWhenAllSitesLackAStream() {
         set(NOTHING, NOTHING, NOTHING);
         assertEquals(READY, after(3));
