@@ -3,6 +3,7 @@ package io.venation.journal;
 import io.venation.frame.internal.OwnerThread;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
+import io.venation.hashing.Kernels;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.JournalDirectory;
@@ -13,6 +14,7 @@ import io.venation.journal.internal.JournalSegment;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Refusals;
 import io.venation.journal.internal.SavedTail;
+import io.venation.journal.internal.SegmentDraft;
 import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.SegmentFormat;
 import io.venation.journal.internal.SegmentHeader;
@@ -48,6 +50,7 @@ import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
@@ -273,8 +276,12 @@ public final class FrameJournal implements AutoCloseable {
             throw Refusals.notWritable(directory, control.state());
         }
         new JournalRewind(directory, control, kernels, files).settle();
-        final JournalEnd end = JournalEnd.find(directory, control, kernels);
-        publishSegments(end);
+        final JournalEnd found = JournalEnd.find(directory, control, kernels);
+        publishSegments(found);
+        final JournalEnd end =
+                installRepair(found.next(), Math.max(found.next(), found.known().sequence()))
+                        ? JournalEnd.find(directory, control, kernels)
+                        : found;
         if (end.lacksFrames()) {
             control.keeper.update(state -> state.end = end.known(), files);
             if (purpose != Purpose.COPY
@@ -297,6 +304,28 @@ public final class FrameJournal implements AutoCloseable {
                 refill.finish(files);
             }
             assert owner.release();
+        }
+    }
+
+    /**
+     * Replaces a segment by the draft that a repair has submitted, and returns whether it has. Without space, it drops the draft.
+     *
+     * @param end     of the frames in the present files.
+     * @param longest end of the frames that the journal may have afterwards.
+     */
+    private boolean installRepair(final long end, final long longest) throws IOException {
+        try (SegmentDraft draft = SegmentDraft.take(directory, control)) {
+            if (draft == null || draft.file.first >= longest) {
+                return false;
+            }
+            draft.complete(end, longest, files);
+            segments.replace(draft);
+            return true;
+        } catch (final IOException e) {
+            if (!SystemError.isDiskFull(e) || segments.isLost()) {
+                throw e;
+            }
+            return false;
         }
     }
 
@@ -346,6 +375,19 @@ public final class FrameJournal implements AutoCloseable {
         }
     }
 
+    /**
+     * Opens the control file for a command or a service that acts on the state, after a {@linkplain #recover recovery}. If that fails, the
+     * intact frames stay readable, and a check of the journal reports the cause.
+     */
+    public static JournalControl openRecovered(final Path directory) throws IOException {
+        try {
+            recover(directory, Kernels.select(), SystemEpochClock.INSTANCE);
+        } catch (final IOException _) {
+            // the next line throws if not even a reader can open it
+        }
+        return JournalControl.open(directory);
+    }
+
     private static boolean isRecovered(final Path directory, final JournalControl control, final FrameKernels kernels)
             throws IOException {
         final SiteState state = control.state();
@@ -354,6 +396,7 @@ public final class FrameJournal implements AutoCloseable {
                 && (!end.lacksFrames() || end.known().equals(state.end))
                 && control.hints.stateCommit() == state.commit
                 && state.refillEnd == 0
+                && !SegmentDraft.isSubmitted(directory, control.generation())
                 && !Files.exists(SavedTail.pendingPath(directory, control.generation()));
     }
 
@@ -648,7 +691,8 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     /**
-     * Checks that the files are still in place, and repairs the state and the control file. Call it about once a second. Any thread.
+     * Checks that the files are still in place, repairs the state and the control file, and installs a repaired segment.
+     * Call it about once a second. Any thread.
      *
      * @throws StoreException if a file was deleted or replaced. Open the journal again.
      * @throws IOException    if the disk fails.
@@ -661,6 +705,12 @@ public final class FrameJournal implements AutoCloseable {
                 StoreFiles.requireInPlace(directory.resolve(StoreLock.NAME), lockKey);
                 segments.requireInPlace();
                 control.file.restore();
+                if (SegmentDraft.isSubmitted(directory, control.generation())) {
+                    synchronized (appendLock) {
+                        force();
+                        installRepair(control.written(), control.written());
+                    }
+                }
             }
         }
     }

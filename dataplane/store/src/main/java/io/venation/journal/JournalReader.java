@@ -1,6 +1,5 @@
 package io.venation.journal;
 
-import io.venation.frame.internal.OffHeap;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.ChainPosition;
@@ -12,7 +11,6 @@ import io.venation.journal.internal.MemoryRanges;
 import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.Segments;
-import io.venation.journal.internal.UnprovenReceipts;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.receipt.Digest;
 import io.venation.receipt.internal.ReceiptChain;
@@ -48,9 +46,6 @@ public final class JournalReader implements AutoCloseable {
     private final FrameVerifier verifier;
     private final Runnable releaser = this::releaseDeleted;
 
-    /** Frames that replace those in the files, until a {@code JournalRepair} has proven them. */
-    private final UnprovenReceipts unproven;
-
     /** The open segment, or null. Guarded by the monitor, because {@link DeletedSegments} can close it. */
     private JournalSegment segment;
     /** Whether the reader has needed a segment since the last {@link #releaseDeleted}. */
@@ -70,15 +65,6 @@ public final class JournalReader implements AutoCloseable {
      * @param kernels   of the calling thread.
      */
     public JournalReader(final Path directory, final JournalView control, final FrameKernels kernels) {
-        this(directory, control, kernels, new UnprovenReceipts());
-    }
-
-    public JournalReader(
-            final Path directory,
-            final JournalView control,
-            final FrameKernels kernels,
-            final UnprovenReceipts repair) {
-        unproven = repair;
         this.directory = directory;
         this.control = control;
         header = control.header();
@@ -117,10 +103,6 @@ public final class JournalReader implements AutoCloseable {
         if (!open(header.segmentOf(sequence))) {
             return NOT_KEPT;
         }
-        if (unproven.contains(sequence)) {
-            unproven.read(sequence, 0, OffHeap.buffer(address, SealedFrameLayout.LENGTH));
-            return 1;
-        }
         final int count = segment.read(sequence, storedCount(sequence, end, BATCH_LIMIT), address, stride);
         return count == 0 ? NOT_KEPT : count;
     }
@@ -152,7 +134,7 @@ public final class JournalReader implements AutoCloseable {
 
     /** Returns how many adjacent frames to read from the open segment. */
     private int storedCount(final long sequence, final long end, final int limit) {
-        return unproven.countBefore(sequence, Math.clamp(Math.min(end, segment.limit) - sequence, 0, limit));
+        return Math.clamp(Math.min(end, segment.limit) - sequence, 0, limit);
     }
 
     /**
@@ -427,10 +409,6 @@ public final class JournalReader implements AutoCloseable {
     public synchronized int readReceipts(final long sequence, final long end) throws IOException {
         if (!open(header.segmentOf(sequence))) {
             return NOT_KEPT;
-        }
-        if (unproven.contains(sequence)) {
-            unproven.read(sequence, SealedFrameLayout.RECEIPT_OFFSET, receipts.bytes(ReceiptLayout.LENGTH));
-            return 1;
         }
         final int count = storedCount(sequence, end, ReceiptIds.MAX_COUNT);
         return count == 0 || segment.readReceipts(sequence, count, receipts) ? count : NOT_KEPT;

@@ -4,6 +4,7 @@ import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.journal.internal.JournalSegment;
+import io.venation.journal.internal.SegmentDraft;
 import io.venation.journal.internal.SegmentFormat;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.Segments;
@@ -305,6 +306,27 @@ final class OpenSegments implements AutoCloseable {
             if (next < end) {
                 throw segment.lost(next);
             }
+        }
+    }
+
+    /** Gives a complete draft the name of its segment, and continues in it if that is open. All frames are durable, and none is appended. */
+    void replace(final SegmentDraft draft) throws IOException {
+        lock.lock();
+        final JournalSegment old = published != null && published.first == draft.file.first ? published : null;
+        try {
+            displaced = old == null ? displaced : old; // until the new name is durable
+            draft.file.publish(directory, files);
+            if (old != null) {
+                published = Segments.openToWrite(directory, control.file, old.first);
+                last = last == old ? published : last;
+                CloseHelper.quietClose(old);
+                published.truncate(control.written());
+                forcedBytes = 0;
+                displaced = null;
+            }
+        } finally {
+            control.hints.onFilesReplaced();
+            lock.unlock();
         }
     }
 

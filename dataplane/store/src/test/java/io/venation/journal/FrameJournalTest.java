@@ -12,9 +12,9 @@ import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.internal.codec.journal.JournalControlEncoder;
 import io.venation.internal.codec.journal.PeerEntryEncoder;
 import io.venation.journal.internal.FrameLocation;
+import io.venation.journal.internal.JournalCheck;
 import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.JournalGap;
-import io.venation.journal.internal.JournalRepair;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.SegmentFiles;
@@ -340,14 +340,14 @@ class FrameJournalTest {
         for (int run = 0; run < 2; run++) {
             try (FrameJournal journal = open(false);
                     JournalReader reader = new JournalReader(directory(), journal.control(), frames.kernels);
-                    JournalRepair repair = new JournalRepair(directory(), journal.control(), frames.kernels)) {
+                    JournalCheck check = new JournalCheck(directory(), journal.control(), frames.kernels)) {
                 assertEquals(3 * segment + run, journal.next());
                 frames.append(journal, 1);
                 assertEquals(List.of(gap), JournalGap.list(directory()));
                 assertFalse(reader.isInGap(gap.first() - 1));
                 assertTrue(reader.isInGap(gap.first()) && reader.isInGap(gap.end() - 1));
                 assertFalse(reader.isInGap(gap.end()));
-                assertEquals(JournalControl.NOT_DAMAGED, repair.findDamage(segment));
+                assertEquals(JournalControl.NOT_DAMAGED, check.findDamage(segment));
             }
         }
         try (FrameJournal journal = open(false)) {

@@ -10,12 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.journal.internal.FrameEntry;
 import io.venation.journal.internal.FrameLocation;
+import io.venation.journal.internal.JournalCheck;
 import io.venation.journal.internal.JournalRepair;
+import io.venation.journal.internal.SegmentDraft;
 import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.SegmentFormat;
-import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.StreamEpoch;
-import io.venation.journal.internal.UnprovenReceipts;
 import io.venation.receipt.Digest;
 import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
@@ -23,7 +23,9 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.agrona.concurrent.SystemEpochClock;
@@ -53,7 +55,7 @@ final class JournalRepairTest {
     private Path folder;
 
     private final NumberedFrames frames = new NumberedFrames();
-    private final UnprovenReceipts unproven = new UnprovenReceipts();
+
     private Path damaged;
     private Path intact;
 
@@ -94,29 +96,67 @@ final class JournalRepairTest {
         }
     }
 
+    private JournalRepair newRepair(final JournalControl control) {
+        return new JournalRepair(damaged, control, frames.kernels, SystemEpochClock.INSTANCE);
+    }
+
+    private int repair(final long found, final Path from) throws IOException {
+        return repair(found, from, Long.MAX_VALUE, 0, _ -> false);
+    }
+
     /**
      * Requests frames of another journal until none is known to be damaged, or the other journal cannot help. Returns the
      * number of replaced frames.
      */
-    private int repair(final long found, final Path from) throws IOException {
+    private int repair(
+            final long found, final Path from, final long end, final long vouchedEnd, final LongPredicate lacks)
+            throws IOException {
         int count = 0;
         try (JournalControl control = JournalControl.open(damaged);
-                JournalControl other = JournalControl.open(from);
-                JournalRepair repair = new JournalRepair(damaged, control, frames.kernels);
-                JournalRepair source = new JournalRepair(from, other, frames.kernels)) {
+                JournalRepair repair = newRepair(control)) {
             control.damaged(found);
-            for (int i = 0; control.damaged() != JournalControl.NOT_DAMAGED; i++) {
+            repair.otherSite(end, vouchedEnd);
+            for (int i = 0; repair.wanted() != JournalControl.NOT_DAMAGED && repair.wanted() < end; i++) {
                 assertTrue(i < LIMIT, "it must end");
-                final long sequence = control.damaged();
-                final Digest head = source.chainHead(sequence);
-                final JournalRepair.Result result = repair.replace(sequence, source.find(sequence), head);
-                if (result == JournalRepair.Result.REFUSED) {
-                    return count;
+                switch (answer(repair, from, lacks)) {
+                    case JournalRepair.Pending _ -> {}
+                    case JournalRepair.Repaired(List<Long> sequences) -> count += sequences.size();
+                    case JournalRepair.Refused _ -> {
+                        return count;
+                    }
+                    case JournalRepair.Lacking _ -> {
+                        if (repair.wanted() == control.damaged()) {
+                            return count;
+                        }
+                    }
                 }
-                count += result == JournalRepair.Result.REPAIRED ? 1 : 0;
             }
         }
         return count;
+    }
+
+    private JournalRepair.Result answer(final JournalRepair repair, final Path from, final LongPredicate lacks)
+            throws IOException {
+        try (JournalControl other = JournalControl.open(from);
+                JournalCheck source = new JournalCheck(from, other, frames.kernels)) {
+            final long sequence = repair.wanted();
+            final Digest head = source.chainHead(sequence);
+            return repair.onFrame(sequence, lacks.test(sequence) ? 0 : source.find(sequence), head);
+        }
+    }
+
+    private boolean isIntact(final long sequence) throws IOException {
+        try (JournalControl control = JournalControl.open(damaged);
+                JournalCheck check = new JournalCheck(damaged, control, frames.kernels)) {
+            return check.find(sequence) != 0;
+        }
+    }
+
+    private List<Path> drafts() throws IOException {
+        try (Stream<Path> paths = Files.list(damaged)) {
+            return paths.filter(path -> path.getFileName().toString().startsWith("repair-"))
+                    .toList();
+        }
     }
 
     private void damageReceipts(final long... sequences) throws IOException {
@@ -134,6 +174,7 @@ final class JournalRepairTest {
     }
 
     private void assertRepaired() throws IOException {
+        assertEquals(List.of(), drafts());
         for (final long first : SegmentFiles.list(damaged)) {
             assertArrayEquals(
                     Files.readAllBytes(SegmentFiles.path(intact, first)),
@@ -170,30 +211,31 @@ final class JournalRepairTest {
 
     /** The header of the missing segment contains the chain head after the damaged receipt. */
     @Test
-    void shouldRepairTheSegmentBeforeAMissingOneFirst() throws Exception {
+    void shouldNotTakeTheStartOfAMissingSegmentFromADamagedReceipt() throws Exception {
         damage(1, location(3).digestOffset());
         Files.delete(segment(2));
-        assertEquals(1 + NumberedFrames.SEGMENT_FRAMES, repair(2 * NumberedFrames.SEGMENT_FRAMES + 5));
+        assertEquals(NumberedFrames.SEGMENT_FRAMES, repair(2 * NumberedFrames.SEGMENT_FRAMES + 5));
+        assertEquals(1, repair(NumberedFrames.SEGMENT_FRAMES));
         assertRepaired();
     }
 
     @Test
-    void shouldRepairMissingSegmentsInOrder() throws Exception {
+    void shouldProveAdjacentMissingSegmentsFromTheLastOneBack() throws Exception {
         Files.delete(segment(2));
         Files.delete(segment(3));
-        assertEquals(2 * NumberedFrames.SEGMENT_FRAMES, repair(3 * NumberedFrames.SEGMENT_FRAMES));
+        assertEquals(2 * NumberedFrames.SEGMENT_FRAMES, repair(2 * NumberedFrames.SEGMENT_FRAMES));
         assertRepaired();
     }
 
-    /** No proof is possible without the next segment. The frame that arrives last is from before the fork. */
+    /** No proof is possible without the next segment, which the other site lacks too. */
     @Test
-    void shouldRefuseAFrameAfterAForkWhateverArrivesLater() throws Exception {
+    void shouldRefuseAFrameAfterAForkEvenIfTheSiteVouches() throws Exception {
         damageReceipts(2, 6);
         Files.delete(segment(1));
-        repair(6, create("other", 4, 6));
+        repair(6, create("other", 4, 6), NumberedFrames.SEGMENT_FRAMES, FRAME_COUNT, _ -> false);
         try (JournalControl control = JournalControl.open(damaged);
-                JournalRepair repair = new JournalRepair(damaged, control, frames.kernels)) {
-            assertEquals(0, repair.find(6));
+                JournalCheck check = new JournalCheck(damaged, control, frames.kernels)) {
+            assertEquals(0, check.find(6));
         }
         repair(2);
         assertRepaired();
@@ -228,9 +270,9 @@ final class JournalRepairTest {
                 location(sequence).receiptOffset());
         repair(sequence, create("other", sequence));
         try (JournalControl control = JournalControl.open(damaged);
-                JournalRepair repair = new JournalRepair(damaged, control, frames.kernels)) {
+                JournalCheck check = new JournalCheck(damaged, control, frames.kernels)) {
             assertEquals(sequence, control.damaged());
-            assertEquals(0, repair.find(sequence));
+            assertEquals(0, check.find(sequence));
         }
         assertEquals(1, repair(sequence));
         assertRepaired();
@@ -249,10 +291,10 @@ final class JournalRepairTest {
         }
         final long first = changed[0] - changed[0] % NumberedFrames.SEGMENT_FRAMES;
         try (JournalControl control = JournalControl.open(damaged);
-                JournalRepair repair = new JournalRepair(damaged, control, frames.kernels)) {
+                JournalCheck check = new JournalCheck(damaged, control, frames.kernels)) {
             final boolean isHidden = format == SegmentFormat.PADDED_BYTES;
-            assertEquals(isHidden ? JournalControl.NOT_DAMAGED : changed[0], repair.nextDamaged(first));
-            assertEquals(isHidden ? first : changed[0], repair.findDamage(first));
+            assertEquals(isHidden ? JournalControl.NOT_DAMAGED : changed[0], check.nextDamaged(first));
+            assertEquals(isHidden ? first : changed[0], check.findDamage(first));
         }
         assertEquals(changed.length, repair(first));
         assertRepaired();
@@ -260,17 +302,59 @@ final class JournalRepairTest {
 
     /** The other site sends one frame, and no more. */
     @Test
-    void shouldNotKeepAFrameBeforeItIsProven() throws Exception {
-        damage(0, location(3).receiptOffset());
+    void shouldChangeNoSegmentBeforeTheDraftIsProven() throws Exception {
+        damageReceipts(3, 5);
+        final byte[] before = Files.readAllBytes(segment(0));
         try (JournalControl control = JournalControl.open(damaged);
-                JournalRepair repair = new JournalRepair(damaged, control, frames.kernels);
-                JournalRepair reader = new JournalRepair(damaged, control, frames.kernels)) {
-            repair.replace(3, frames.seal(3, 1, 77), repair.chainHead(3));
-            assertNotEquals(JournalControl.NOT_DAMAGED, control.damaged());
-            assertEquals(0, reader.find(3));
+                JournalRepair repair = newRepair(control)) {
+            repair.prefer(3);
+            answer(repair, intact, _ -> false);
+            assertEquals(1, drafts().size());
         }
-        assertEquals(1, repair(3));
+        assertEquals(List.of(), drafts());
+        assertArrayEquals(before, Files.readAllBytes(segment(0)));
+    }
+
+    /** The writer appends between the end of the draft and its installation, and afterwards. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5, 9})
+    void shouldLetARunningWriterContinueInTheRepairedSegment(final int frameCount) throws Exception {
+        damage(SEGMENT_COUNT, location(1).receiptOffset());
+        try (FrameJournal writer = frames.open(damaged, false);
+                FrameJournal other = frames.open(intact, false);
+                JournalControl control = JournalControl.open(damaged);
+                JournalRepair repair = newRepair(control)) {
+            repair.prefer(FRAME_COUNT - 2);
+            answer(repair, intact, _ -> false);
+            assertEquals(new JournalRepair.Pending(), repair.poll());
+            frames.append(writer, frameCount);
+            writer.check();
+            assertEquals(new JournalRepair.Repaired(List.of(FRAME_COUNT - 2L)), repair.poll());
+            frames.append(writer, 2);
+            frames.append(other, frameCount + 2);
+        }
         assertRepaired();
+    }
+
+    @Test
+    void shouldDropADraftFromBeforeARewind() throws Exception {
+        damage(1, location(1).payloadOffset());
+        try (FrameJournal sink = frames.open(damaged, true);
+                JournalRepair repair = newRepair(sink.control())) {
+            repair.prefer(9);
+            answer(repair, intact, _ -> false);
+            sink.rewind(
+                    11, sink.control().state().lineage.with(sink.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.GAP)));
+            sink.check();
+            assertEquals(new JournalRepair.Lacking(), repair.poll());
+        }
+        try (FrameJournal sink = frames.open(damaged, true)) {
+            assertEquals(11, sink.next());
+        }
+        SegmentDraft.deleteAbandoned(damaged, System.currentTimeMillis());
+        assertEquals(1, drafts().size());
+        SegmentDraft.deleteAbandoned(damaged, System.currentTimeMillis() + TimeUnit.HOURS.toMillis(1));
+        assertEquals(List.of(), drafts());
     }
 
     /** The receipt chain cannot prove frames that the journal has never received. */
@@ -278,13 +362,13 @@ final class JournalRepairTest {
     void shouldRefuseFramesForAGap() throws Exception {
         final long missing = (SEGMENT_COUNT + 1L) * NumberedFrames.SEGMENT_FRAMES;
         try (FrameJournal journal = FrameJournal.open(damaged, frames.kernels, SystemEpochClock.INSTANCE, false);
-                JournalRepair repair = new JournalRepair(damaged, journal.control(), frames.kernels)) {
+                JournalRepair repair = newRepair(journal.control())) {
             final Digest head = journal.chainHead();
             journal.restart(missing + NumberedFrames.SEGMENT_FRAMES, new Digest(1, 2, 3, 4));
             frames.append(journal, 1);
             journal.force();
-            assertEquals(JournalControl.NOT_DAMAGED, repair.findDamage(missing));
-            assertEquals(JournalRepair.Result.REFUSED, repair.replace(missing, frames.seal(missing, 1, 77), head));
+            assertEquals(JournalControl.NOT_DAMAGED, repair.check.findDamage(missing));
+            assertEquals(new JournalRepair.Refused(), repair.onFrame(missing, frames.seal(missing, 1, 77), head));
             assertFalse(Files.exists(segment(SEGMENT_COUNT + 1)));
         }
     }
@@ -295,77 +379,32 @@ final class JournalRepairTest {
         damage(1, location(3).digestOffset());
         final long distant = 3L * NumberedFrames.SEGMENT_FRAMES + 2;
         try (JournalControl control = JournalControl.open(damaged);
-                JournalRepair repair = new JournalRepair(damaged, control, frames.kernels)) {
-            final Digest head = repair.chainHead(distant);
-            repair.chainHead(1);
-            assertEquals(head, repair.chainHead(distant));
+                JournalCheck check = new JournalCheck(damaged, control, frames.kernels)) {
+            final Digest head = check.chainHead(distant);
+            check.chainHead(1);
+            assertEquals(head, check.chainHead(distant));
         }
     }
 
-    /** Each site has one of the frames. A reader reports the first one all the time, because it is not proven yet. */
+    /** Each site has one of the frames. */
     @Test
-    void shouldRepairASegmentFromTwoSitesWhileAReaderWaits() throws Exception {
+    void shouldRepairASegmentFromTwoSites() throws Exception {
         damageReceipts(3, 5);
-        try (JournalControl control = JournalControl.open(damaged)) {
-            for (final long sequence : new long[] {3, 5}) {
-                try (JournalRepair repair = new JournalRepair(damaged, control, frames.kernels, unproven)) {
-                    control.damaged(3);
-                    assertEquals(sequence, repair.wanted());
-                    repair.replace(sequence, frames.seal(sequence, 1, 0), repair.chainHead(sequence));
-                }
-            }
-            assertEquals(JournalControl.NOT_DAMAGED, control.damaged());
-        }
+        assertEquals(1, repair(3, intact, FRAME_COUNT, FRAME_COUNT, sequence -> sequence == 5));
+        assertEquals(1, repair(5, intact, FRAME_COUNT, 0, sequence -> sequence == 3));
         assertRepaired();
-    }
-
-    @Test
-    void shouldNotBlameASiteForTheFrameOfAnotherOne() throws Exception {
-        damageReceipts(3, 5);
-        try (JournalControl control = JournalControl.open(damaged);
-                JournalControl other = JournalControl.open(intact);
-                JournalRepair source = new JournalRepair(intact, other, frames.kernels);
-                JournalRepair hostile = new JournalRepair(damaged, control, frames.kernels, unproven);
-                JournalRepair honest = new JournalRepair(damaged, control, frames.kernels, unproven)) {
-            hostile.replace(3, frames.seal(3, 1, 77), source.chainHead(3));
-            assertEquals(0, honest.find(3), "other sites must not get it");
-            for (int i = 0; i < LIMIT && honest.wanted() != JournalControl.NOT_DAMAGED; i++) {
-                final long sequence = honest.wanted();
-                final Digest head = source.chainHead(sequence);
-                assertNotEquals(JournalRepair.Result.REFUSED, honest.replace(sequence, source.find(sequence), head));
-            }
-        }
-        assertRepaired();
-    }
-
-    @Test
-    void shouldRefuseTwoSitesThatFailTogether() throws Exception {
-        damageReceipts(3, 5);
-        try (JournalControl control = JournalControl.open(damaged);
-                JournalRepair first = new JournalRepair(damaged, control, frames.kernels, unproven);
-                JournalRepair second = new JournalRepair(damaged, control, frames.kernels, unproven)) {
-            control.damaged(3);
-            JournalRepair.Result result = JournalRepair.Result.PENDING;
-            for (int i = 0; result != JournalRepair.Result.REFUSED; i++) {
-                assertTrue(i < LIMIT, "it must end");
-                final long sequence = first.wanted();
-                final JournalRepair site = sequence == 3 && !unproven.contains(3) ? first : second;
-                result = site.replace(sequence, frames.seal(sequence, 1, 77), SegmentHeader.NO_HEAD);
-            }
-        }
     }
 
     @Test
     void shouldFinishItsSegmentWhileAnotherOneIsReported() throws Exception {
         damageReceipts(3, 5);
         try (JournalControl control = JournalControl.open(damaged);
-                JournalControl other = JournalControl.open(intact);
-                JournalRepair source = new JournalRepair(intact, other, frames.kernels);
-                JournalRepair repair = new JournalRepair(damaged, control, frames.kernels)) {
-            repair.replace(3, source.find(3), SegmentHeader.NO_HEAD);
+                JournalRepair repair = newRepair(control)) {
+            control.damaged(3);
+            answer(repair, intact, _ -> false);
             control.damaged(20);
             assertEquals(5, repair.wanted());
-            repair.replace(5, source.find(5), SegmentHeader.NO_HEAD);
+            answer(repair, intact, _ -> false);
             assertEquals(20, repair.wanted());
         }
         assertRepaired();
@@ -394,19 +433,12 @@ final class JournalRepairTest {
 
     /** The other site has only the frames from 16 to 18, so nothing proves them or the header of their segment. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldTakeThePartOfASegmentOnlyFromATrustedSite(final boolean isTrusted) throws Exception {
+    @ValueSource(ints = {0, 18, 19})
+    void shouldTakeThePartOfASegmentOnlyAsFarAsTheSiteVouches(final int vouchedEnd) throws Exception {
         damage(1, location(15).receiptOffset());
         Files.delete(segment(2));
-        try (JournalControl control = JournalControl.open(damaged);
-                JournalControl other = JournalControl.open(intact);
-                JournalRepair source = new JournalRepair(intact, other, frames.kernels);
-                JournalRepair repair = new JournalRepair(damaged, control, frames.kernels)) {
-            repair.otherSite(19, isTrusted);
-            repair.prefer(16);
-            fetchAllExcept(repair, source, sequence -> sequence < 16);
-            assertEquals(isTrusted, repair.find(16) != 0 && repair.find(18) != 0);
-        }
+        repair(16, intact, 19, vouchedEnd, sequence -> sequence < 16);
+        assertEquals(List.of(vouchedEnd > 16, vouchedEnd > 18), List.of(isIntact(16), isIntact(18)));
     }
 
     @ParameterizedTest
@@ -420,71 +452,33 @@ final class JournalRepairTest {
             case "receipts" -> damageReceipts(3, 6);
             default -> Files.delete(segment(0));
         }
+        repair(0, intact, FRAME_COUNT, FRAME_COUNT, sequence -> sequence == 3);
         try (JournalControl control = JournalControl.open(damaged);
-                JournalControl other = JournalControl.open(intact);
-                JournalRepair source = new JournalRepair(intact, other, frames.kernels);
-                JournalRepair repair = new JournalRepair(damaged, control, frames.kernels)) {
-            repair.otherSite(FRAME_COUNT, true);
-            repair.prefer(repair.findDamage(0));
-            fetchAllExcept(repair, source, sequence -> sequence == 3);
+                JournalCheck check = new JournalCheck(damaged, control, frames.kernels)) {
             assertEquals(3, control.damaged());
-            assertEquals(3, repair.findDamage(0));
-            assertEquals(JournalControl.NOT_DAMAGED, repair.nextDamaged(4));
-            assertNotEquals(0, repair.find(6), "it must be in the file");
+            assertEquals(3, check.findDamage(0));
+            assertEquals(JournalControl.NOT_DAMAGED, check.nextDamaged(4));
+            assertNotEquals(0, check.find(6), "it must be in the file");
         }
     }
 
-    /** The cut entry still has its receipt, so the chain proves the later frames before its payload is back. */
     @Test
-    void shouldKeepRoomForThePayloadOfACutEntry() throws Exception {
+    void shouldRepairAFileThatEndsInsideAFrame() throws Exception {
         final boolean isPacked = format == SegmentFormat.PACKED_BYTES;
         try (RandomAccessFile file = new RandomAccessFile(segment(0).toFile(), "rw")) {
             file.setLength(isPacked ? FrameEntry.offset(5) - 1 : location(4).payloadOffset());
         }
         repair(5);
-        repair(0);
         assertRepaired();
     }
 
-    private static void fetchAllExcept(
-            final JournalRepair repair, final JournalRepair source, final LongPredicate lacks) throws IOException {
-        for (int i = 0; !repair.isExhausted(); i++) {
-            assertTrue(i < LIMIT, "it must end");
-            final long sequence = repair.wanted();
-            if (lacks.test(sequence)) {
-                repair.skip(sequence);
-            } else {
-                final Digest head = source.chainHead(sequence);
-                repair.replace(sequence, source.find(sequence), head);
-            }
-        }
-    }
-
-    /** Its receipt on the disk proves it, although the segment has more damage. */
-    @Test
-    void shouldProvideARepairedPayloadAtOnce() throws Exception {
+    /** Its receipt on the disk proves it, although the segment has more damage that the site cannot repair. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldTakeAPayloadThatFitsItsReceipt(final boolean isHostile) throws Exception {
         damage(0, location(3).payloadOffset());
-        damage(0, location(5).payloadOffset());
-        try (JournalControl control = JournalControl.open(damaged);
-                JournalRepair repair = new JournalRepair(damaged, control, frames.kernels)) {
-            repair.replace(3, frames.seal(3, 1, 0), repair.chainHead(3));
-            assertNotEquals(0, repair.find(3));
-        }
-    }
-
-    @Test
-    void shouldNotKeepTheHeaderOfASiteThatLeaves() throws Exception {
-        final long first = 2 * NumberedFrames.SEGMENT_FRAMES;
-        damage(2, 40);
-        try (JournalControl control = JournalControl.open(damaged);
-                JournalRepair hostile = new JournalRepair(damaged, control, frames.kernels)) {
-            new Retention(3 * NumberedFrames.segmentLength(format), Long.MAX_VALUE)
-                    .apply(damaged, control, System.currentTimeMillis(), 0, _ -> {});
-            assertEquals(
-                    JournalRepair.Result.PENDING,
-                    hostile.replace(first, frames.seal(first, 1, 0), new Digest(1, 2, 3, 4)));
-        }
-        repair(first);
-        assertRepaired();
+        damageReceipts(5);
+        repair(3, create("other", 5), FRAME_COUNT, 0, sequence -> sequence == 5 && !isHostile);
+        assertEquals(List.of(true, false), List.of(isIntact(3), isIntact(5)));
     }
 }

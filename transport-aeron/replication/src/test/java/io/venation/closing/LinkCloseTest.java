@@ -10,7 +10,7 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.Retention;
-import io.venation.journal.internal.JournalRepair;
+import io.venation.journal.internal.JournalCheck;
 import io.venation.link.Acknowledgement;
 import io.venation.link.LinkConsumer;
 import io.venation.link.LinkMessageReader;
@@ -91,11 +91,11 @@ final class LinkCloseTest extends CloseContract {
                     final JournalReader reader = scene.subject(new JournalReader(directory, control, Kernels.select()));
                     scene.thread(() -> reader.read(0, JournalReader.BATCH_LIMIT), () -> reader.chainHead(1));
                 }),
-                Subject.of(JournalRepair.class, scene -> {
+                Subject.of(JournalCheck.class, scene -> {
                     final Path directory = bytes(scene);
                     final JournalControl control = scene.owner(JournalControl.open(directory));
-                    final JournalRepair repair = scene.subject(new JournalRepair(directory, control, Kernels.select()));
-                    scene.thread(() -> repair.findDamage(0));
+                    final JournalCheck check = scene.subject(new JournalCheck(directory, control, Kernels.select()));
+                    scene.thread(() -> check.findDamage(0));
                 }),
                 Subject.of(LinkAgent.class, scene -> agents(scene, true)).withCallback(),
                 Subject.of(LinkAgent.class, scene -> agents(scene, false)).withCallback(),

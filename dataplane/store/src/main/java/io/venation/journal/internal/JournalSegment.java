@@ -57,7 +57,7 @@ public abstract class JournalSegment implements AutoCloseable {
         StoreFiles.write(channel, header.page(format), 0);
     }
 
-    /** Gives a pending segment its final name durably. Its header and all earlier frames must be durable. Idempotent. */
+    /** Gives a pending or a repaired segment its final name durably. Its header and all earlier frames must be durable. Idempotent. */
     public final void publish(final Path directory, final StoreFiles files) throws IOException {
         final Path target = SegmentFiles.path(directory, first);
         if (!path.equals(target)) {
@@ -89,15 +89,6 @@ public abstract class JournalSegment implements AutoCloseable {
 
     /** Writes a range of frames again, so that the next force includes them. */
     public abstract void rewrite(long from, long end) throws IOException;
-
-    /** Returns whether the file still records the place of a frame. */
-    abstract boolean isLocated(long sequence) throws IOException;
-
-    /** Returns whether frames with so many bytes of payload can replace a range, and leave all other frames unchanged. */
-    abstract boolean hasRoom(long from, long end, long payloadBytes) throws IOException;
-
-    /** Replaces a frame for which the segment {@linkplain #hasRoom has room}. Replace a range in ascending order. */
-    abstract void replace(long sequence, long address) throws IOException;
 
     /** Fills ranges from an offset of the file. Returns the bytes, which are fewer if the file ends. */
     final int scatter(final MemoryRanges ranges, final long offset) throws IOException {

@@ -1,6 +1,5 @@
 package io.venation.journal.internal;
 
-import io.venation.frame.LatticeFrame;
 import io.venation.frame.internal.OffHeap;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.receipt.Suite;
@@ -257,14 +256,8 @@ final class PackedSegment extends JournalSegment {
 
     @Override
     public void truncate(final long sequence) throws IOException {
-        long placed = sequence;
-        while (place(placed) == UNKNOWN) {
-            placed--;
-        }
-        // If the last entries are damaged, a repair needs room for their payloads, also if the file has lost its end.
-        appendOffset = placed == sequence
-                ? place(sequence)
-                : Math.max(channel.size(), place(placed) + (sequence - placed) * LatticeFrame.LENGTH);
+        final long place = place(sequence);
+        appendOffset = place == UNKNOWN ? channel.size() : place; // the last entries are damaged
         appendOffset = Math.max(payloadsOffset, appendOffset);
         channel.truncate(appendOffset == payloadsOffset ? entryOffset(sequence) : appendOffset);
         eraseEntries(sequence, limit);
@@ -333,46 +326,5 @@ final class PackedSegment extends JournalSegment {
             StoreFiles.rewrite(channel, start, Math.max(0, (last == UNKNOWN ? channel.size() : last) - start));
             StoreFiles.rewrite(channel, entryOffset(from), entryOffset(end) - entryOffset(from));
         }
-    }
-
-    /** Returns the offset for a repaired frame. One after missing entries leaves room for all that are missing before it. */
-    private long newPlace(final long sequence) throws IOException {
-        final long place = place(sequence);
-        if (place != UNKNOWN) {
-            return place;
-        }
-        if (sequence <= end()) {
-            return UNKNOWN;
-        }
-        long unplaced = end();
-        while (place(unplaced) == UNKNOWN) { // a damaged entry can have lost its payload too
-            unplaced--;
-        }
-        return Math.max(payloadsOffset, channel.size()) + (sequence - unplaced) * LatticeFrame.LENGTH;
-    }
-
-    private long requirePlace(final long sequence) throws IOException {
-        final long place = newPlace(sequence);
-        if (place == UNKNOWN) {
-            throw lost(sequence - 1);
-        }
-        return place;
-    }
-
-    @Override
-    boolean isLocated(final long sequence) throws IOException {
-        return recordedOffset(sequence) != UNKNOWN;
-    }
-
-    @Override
-    boolean hasRoom(final long from, final long end, final long payloadBytes) throws IOException {
-        final long start = newPlace(from);
-        final long next = recordedOffset(end);
-        return start != UNKNOWN && (next == UNKNOWN || start + payloadBytes <= next);
-    }
-
-    @Override
-    void replace(final long sequence, final long address) throws IOException {
-        write(sequence, address, SealedFrameLayout.LENGTH, 1, requirePlace(sequence));
     }
 }

@@ -1,6 +1,5 @@
 package io.venation.journal.internal;
 
-import io.venation.frame.internal.OffHeap;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.store.internal.StoreFiles;
@@ -81,20 +80,5 @@ public final class PaddedSegment extends JournalSegment {
     @Override
     public void rewrite(final long from, final long end) throws IOException {
         StoreFiles.rewrite(channel, offset(from), offset(end) - offset(from));
-    }
-
-    @Override
-    boolean isLocated(final long sequence) {
-        return true;
-    }
-
-    @Override
-    boolean hasRoom(final long from, final long end, final long payloadBytes) {
-        return true;
-    }
-
-    @Override
-    void replace(final long sequence, final long address) throws IOException {
-        StoreFiles.write(channel, OffHeap.buffer(address, SealedFrameLayout.LENGTH), offset(sequence));
     }
 }

@@ -39,8 +39,7 @@ public final class Segments {
         return openToWrite(SegmentFiles.pendingPath(directory, first), first, control);
     }
 
-    private static JournalSegment openToWrite(final Path path, final long first, final ControlFile control)
-            throws IOException {
+    static JournalSegment openToWrite(final Path path, final long first, final ControlFile control) throws IOException {
         return open(path, control, first, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 

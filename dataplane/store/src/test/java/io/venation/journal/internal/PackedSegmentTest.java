@@ -2,6 +2,8 @@ package io.venation.journal.internal;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.Allocation;
@@ -77,9 +79,9 @@ final class PackedSegmentTest {
     private List<Long> unreadable() throws IOException {
         final List<Long> sequences = new ArrayList<>();
         try (JournalControl control = JournalControl.open(folder);
-                JournalRepair repair = new JournalRepair(folder, control, frames.kernels)) {
+                JournalCheck check = new JournalCheck(folder, control, frames.kernels)) {
             for (long sequence = 0; sequence < control.durable(); sequence++) {
-                if (repair.find(sequence) == 0) {
+                if (check.find(sequence) == 0) {
                     sequences.add(sequence);
                 }
             }
@@ -90,15 +92,15 @@ final class PackedSegmentTest {
     /** Answers the requests of a repair until readers find no damage. They report the last damaged frame first. */
     private void repair() throws IOException {
         try (JournalControl control = JournalControl.open(folder);
-                JournalRepair repair = new JournalRepair(folder, control, frames.kernels)) {
+                JournalRepair repair = new JournalRepair(folder, control, frames.kernels, SystemEpochClock.INSTANCE)) {
             int requests = 0;
             for (List<Long> damaged = unreadable(); !damaged.isEmpty(); damaged = unreadable()) {
                 control.damaged(damaged.getLast());
                 for (int next = (int) repair.wanted(); next >= 0; next = (int) repair.wanted()) {
-                    assertTrue(++requests <= LENGTHS.length, "each frame is needed once");
-                    assertEquals(
-                            JournalRepair.Result.REPAIRED,
-                            repair.replace(next, seal(next, LENGTHS[next]), heads.get(next)));
+                    assertTrue(++requests <= LENGTHS.length, "each frame is needed once, besides the reported one");
+                    assertNotEquals(
+                            new JournalRepair.Refused(),
+                            repair.onFrame(next, seal(next, LENGTHS[next]), heads.get(next)));
                 }
             }
         }
@@ -146,7 +148,6 @@ final class PackedSegmentTest {
         repair();
     }
 
-    /** The receipts are unchanged, but the second frame has no place before the first one is back. */
     @Test
     void shouldRepairAdjacentOffsets() throws IOException {
         flip(segment, FrameEntry.offset(4) + FrameEntryEncoder.payloadOffsetEncodingOffset(), 0);
@@ -166,15 +167,15 @@ final class PackedSegmentTest {
     /** Without the next segment, no chain head disproves the frame. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldNotLetALongerFrameOverwriteItsNeighbours(final boolean lacksNextSegment) throws IOException {
+    void shouldNotTakeAFrameWithAnotherLength(final boolean lacksNextSegment) throws IOException {
         flip(segment, FrameLocation.of(folder, 4).lengthOffset(), 7);
         if (lacksNextSegment) {
             Files.delete(SegmentFiles.path(folder, 8));
         }
         final byte[] before = Files.readAllBytes(segment);
         try (JournalControl control = JournalControl.open(folder);
-                JournalRepair repair = new JournalRepair(folder, control, frames.kernels)) {
-            assertEquals(JournalRepair.Result.PENDING, repair.replace(4, seal(4, 129), heads.get(4)));
+                JournalRepair repair = new JournalRepair(folder, control, frames.kernels, SystemEpochClock.INSTANCE)) {
+            assertFalse(repair.onFrame(4, seal(4, 129), heads.get(4)) instanceof JournalRepair.Repaired);
         }
         assertArrayEquals(before, Files.readAllBytes(segment));
     }

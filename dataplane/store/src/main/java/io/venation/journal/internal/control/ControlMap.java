@@ -241,7 +241,7 @@ public final class ControlMap implements AutoCloseable {
     }
 
     public void onFilesReplaced() {
-        set(FILES_OFFSET, fileChanges() + 1);
+        add(FILES_OFFSET, 1);
     }
 
     public boolean isRewinding() {

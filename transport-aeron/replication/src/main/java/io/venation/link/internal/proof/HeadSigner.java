@@ -6,8 +6,8 @@ import io.venation.internal.codec.session.FailureCode;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.JournalCheck;
 import io.venation.journal.internal.JournalGap;
-import io.venation.journal.internal.JournalRepair;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.merkle.MerkleHasher;
 import io.venation.merkle.TreeHead;
@@ -454,8 +454,8 @@ public final class HeadSigner implements AutoCloseable {
     }
 
     private void reportDamage() throws IOException {
-        try (JournalRepair repair = new JournalRepair(directory, control, kernels)) {
-            final long damaged = repair.findDamage(segment.firstSequence());
+        try (JournalCheck check = new JournalCheck(directory, control, kernels)) {
+            final long damaged = check.findDamage(segment.firstSequence());
             if (damaged != JournalControl.NOT_DAMAGED) {
                 control.damaged(damaged);
             }

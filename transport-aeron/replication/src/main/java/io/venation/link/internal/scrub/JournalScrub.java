@@ -4,7 +4,8 @@ import io.venation.hashing.FrameKernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.internal.Gauge;
-import io.venation.journal.internal.JournalRepair;
+import io.venation.journal.internal.JournalCheck;
+import io.venation.journal.internal.SegmentDraft;
 import io.venation.link.internal.Environment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,15 +80,16 @@ final class JournalScrub {
             return false;
         }
         try (JournalControl control = JournalControl.openAsItIs(directory);
-                JournalRepair repair = new JournalRepair(directory, control, kernels)) {
+                JournalCheck check = new JournalCheck(directory, control, kernels)) {
             final int knownCount = damaged.size();
             if (nowNs - recheckNs >= 0) {
                 recheckNs = nowNs + RECHECK_NS;
-                recheck(control, repair);
+                recheck(control, check);
             }
-            if (isPassDue && advance(control, repair, kernels)) {
+            if (isPassDue && advance(control, check, kernels)) {
                 passNs = nowNs + PASS_INTERVAL_NS;
                 control.set(Gauge.SCRUBBED_MS, env.epochClock().time());
+                SegmentDraft.deleteAbandoned(directory, env.epochClock().time());
             }
             if (control.get(Gauge.DAMAGED_SEGMENTS) != damaged.size()) {
                 needsPass |= control.get(Gauge.DAMAGED_SEGMENTS) > knownCount;
@@ -101,7 +103,7 @@ final class JournalScrub {
     }
 
     /** Verifies the next frames. Returns whether the pass has ended. */
-    private boolean advance(final JournalControl control, final JournalRepair repair, final FrameKernels kernels)
+    private boolean advance(final JournalControl control, final JournalCheck check, final FrameKernels kernels)
             throws IOException {
         passEnd = passEnd < 0 ? control.durable() : Math.min(passEnd, control.durable());
         final long stored = control.get(Gauge.SCRUB_SEQUENCE);
@@ -111,12 +113,12 @@ final class JournalScrub {
         try (JournalReader reader = new JournalReader(directory, control, kernels)) {
             final long end = reader.segmentEnd(from);
             final long sliceEnd = Math.min(end, from + BackgroundScrub.SLICE_FRAMES);
-            final long found = repair.nextDamaged(from, sliceEnd);
+            final long found = check.nextDamaged(from, sliceEnd);
             if (found != JournalControl.NOT_DAMAGED) {
                 onDamage(control, found);
             } else if (sliceEnd < end) {
                 next = sliceEnd;
-            } else if (from < end && (reader.segmentHeader(segment) == null || !repair.isChained(segment))) {
+            } else if (from < end && (reader.segmentHeader(segment) == null || !check.isChained(segment))) {
                 onDamage(control, segment);
             }
         }
@@ -138,7 +140,7 @@ final class JournalScrub {
     }
 
     /** Checks one damaged segment again, unless the last report is new. It includes those that a reader has reported. */
-    private void recheck(final JournalControl control, final JournalRepair repair) throws IOException {
+    private void recheck(final JournalControl control, final JournalCheck check) throws IOException {
         final long other = control.get(Gauge.OTHER_DAMAGE);
         if (other > 0) {
             control.set(Gauge.OTHER_DAMAGE, 0);
@@ -163,7 +165,7 @@ final class JournalScrub {
         final long segment = damaged.removeFirst();
         final long found = segment < control.first() || segment >= control.durable()
                 ? JournalControl.NOT_DAMAGED
-                : repair.findDamage(segment);
+                : check.findDamage(segment);
         if (found != JournalControl.NOT_DAMAGED) {
             damaged.add(segment);
             control.damaged(found);

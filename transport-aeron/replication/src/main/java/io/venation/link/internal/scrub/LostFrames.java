@@ -2,8 +2,8 @@ package io.venation.link.internal.scrub;
 
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.JournalCheck;
 import io.venation.journal.internal.JournalGap;
-import io.venation.journal.internal.JournalRepair;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,13 +26,13 @@ public record LostFrames(long first, long end) {
             throws IOException {
         final long limit = Math.min(to, Math.max(control.expectedEnd(), control.durable()));
         final List<JournalGap> gaps = JournalGap.list(directory);
-        try (JournalRepair repair = new JournalRepair(directory, control, kernels)) {
+        try (JournalCheck check = new JournalCheck(directory, control, kernels)) {
             long first = afterGaps(gaps, Math.max(from, control.first()));
-            while (first < limit && repair.find(first) != 0) {
+            while (first < limit && check.find(first) != 0) {
                 first = afterGaps(gaps, first + 1);
             }
             long end = first;
-            while (end < limit && afterGaps(gaps, end) == end && repair.find(end) == 0) {
+            while (end < limit && afterGaps(gaps, end) == end && check.find(end) == 0) {
                 end++;
             }
             return end > first ? new LostFrames(first, end) : null;

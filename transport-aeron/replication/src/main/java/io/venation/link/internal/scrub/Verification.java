@@ -4,8 +4,8 @@ import io.venation.hashing.FrameKernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.JournalCheck;
 import io.venation.journal.internal.JournalGap;
-import io.venation.journal.internal.JournalRepair;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ public record Verification(long frameCount, List<Long> damaged) {
             throws IOException {
         FrameJournal.recover(directory, kernels, clock); // unlike a reader, this reports a recovery that fails
         try (JournalControl control = JournalControl.open(directory);
-                JournalRepair repair = new JournalRepair(directory, control, kernels)) {
+                JournalCheck check = new JournalCheck(directory, control, kernels)) {
             if (control.isWritable()) {
                 control.checkHints();
             }
@@ -33,7 +33,7 @@ public record Verification(long frameCount, List<Long> damaged) {
             for (long segment = control.header().segmentOf(control.first());
                     segment < end;
                     segment += control.header().segmentFrames()) {
-                final long found = repair.findDamage(segment);
+                final long found = check.findDamage(segment);
                 if (found != JournalControl.NOT_DAMAGED
                         && segment >= control.header().segmentOf(control.first())) {
                     damaged.add(found);

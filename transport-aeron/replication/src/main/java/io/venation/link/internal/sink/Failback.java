@@ -7,8 +7,8 @@ import io.venation.internal.codec.link.ChainRequestEncoder;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
+import io.venation.journal.internal.JournalCheck;
 import io.venation.journal.internal.JournalFork;
-import io.venation.journal.internal.JournalRepair;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamEpoch;
@@ -266,20 +266,20 @@ final class Failback {
     /** Returns whether only damage makes this copy differ: a damaged receipt, or an older file with the frames of a former rewind. */
     private boolean isDamagedCopy(final long fork) throws IOException {
         final JournalControl control = stream.journal().control();
-        try (JournalRepair repair = new JournalRepair(stream.directory, control, kernels)) {
+        try (JournalCheck check = new JournalCheck(stream.directory, control, kernels)) {
             return control.isCopy()
-                    && (repair.find(fork) == 0
-                            || precedesOlderFile(fork, control, repair)
+                    && (check.find(fork) == 0
+                            || precedesOlderFile(fork, control, check)
                             || JournalFork.list(stream.directory).stream()
                                     .anyMatch(former -> former.sequence() == fork));
         }
     }
 
     /** An older file brings back a header from before a rewind. The frame before it then only seems to differ. */
-    private static boolean precedesOlderFile(final long fork, final JournalControl control, final JournalRepair repair)
+    private static boolean precedesOlderFile(final long fork, final JournalControl control, final JournalCheck check)
             throws IOException {
         final long segment = control.header().segmentOf(fork);
-        return control.generation() > 0 && control.header().segmentOf(fork + 1) > segment && !repair.isChained(segment);
+        return control.generation() > 0 && control.header().segmentOf(fork + 1) > segment && !check.isChained(segment);
     }
 
     /** Throws if the source skips frames, so that it has not compared those of an epoch that has ended earlier. */

@@ -444,7 +444,7 @@ final class SinkLane extends Lane {
 
     private void openRepair() {
         repair = new RepairExchange(
-                this, stream.directory, journal().control(), env.kernels(), stream.unproven(), stream::report);
+                this, stream.directory, journal().control(), env.kernels(), env.epochClock(), stream::report);
     }
 
     /** Verifies and appends frames of a {@link FrameInput}. Returns their number; 0 if they are not announced yet, or must wait. */

@@ -11,7 +11,6 @@ import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
-import io.venation.journal.internal.UnprovenReceipts;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.Worker;
@@ -76,8 +75,6 @@ public final class SinkStream implements AutoCloseable {
     private final RefusedDatagrams refused = new RefusedDatagrams();
     /** The events of the maintenance. Only the thread of the sink may log. */
     private final Queue<String> events = new ConcurrentLinkedQueue<>();
-
-    private UnprovenReceipts unproven = new UnprovenReceipts();
 
     /** Null before the first connection of a new copy. */
     private FrameJournal journal;
@@ -144,7 +141,6 @@ public final class SinkStream implements AutoCloseable {
             close();
             journal = null;
             damage = null;
-            unproven = new UnprovenReceipts();
         }
         if (journal == null && JournalDirectory.hasJournal(directory)) {
             use(FrameJournal.open(directory, env.newKernels(), env.epochClock(), true));
@@ -422,7 +418,7 @@ public final class SinkStream implements AutoCloseable {
         forcer.finish();
         disk.signers.remove(signer);
         final Path tail = journal.rewind(fork, lineage).tail(directory);
-        unproven = new UnprovenReceipts();
+
         signer = disk.signers.add(directory, journal.control(), this::report);
         return tail;
     }
@@ -474,10 +470,6 @@ public final class SinkStream implements AutoCloseable {
 
     HeadSigner signer() {
         return signer;
-    }
-
-    UnprovenReceipts unproven() {
-        return unproven;
     }
 
     void report(final String event) {

@@ -34,7 +34,7 @@ public final class Retirement {
      * @return false if the journal does not know the site.
      */
     public static boolean forget(final Path directory, final String site) throws IOException {
-        try (JournalControl control = JournalControl.open(directory)) {
+        try (JournalControl control = FrameJournal.openRecovered(directory)) {
             requireAbsent(directory, control, site);
             final List<PeerStatus> entries = control.peers().stream()
                     .filter(peer -> peer.name().equals(site))

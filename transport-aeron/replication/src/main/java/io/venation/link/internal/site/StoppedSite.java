@@ -26,7 +26,7 @@ final class StoppedSite implements AutoCloseable {
         this.directory = directory;
         this.request = request;
         this.clock = clock;
-        control = JournalControl.open(directory);
+        control = FrameJournal.openRecovered(directory);
         if (!control.isWritable()) {
             control.close();
             throw new StoreException(directory, "cannot be written by this user. Run the command as its owner");

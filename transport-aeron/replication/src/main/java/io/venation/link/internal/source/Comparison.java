@@ -71,7 +71,7 @@ final class Comparison implements AutoCloseable {
         epochId = control.state().epoch().id();
         own = stream.peers.own.facts();
         reader = stream.newReader();
-        repair = new RepairExchange(lane, stream.directory, control, env.kernels(), stream.unproven(), stream::report);
+        repair = new RepairExchange(lane, stream.directory, control, env.kernels(), env.epochClock(), stream::report);
     }
 
     /** Returns the reader of the receipts up to the sink's position. */

@@ -8,14 +8,13 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.Retention;
 import io.venation.journal.internal.ChainPosition;
+import io.venation.journal.internal.JournalCheck;
 import io.venation.journal.internal.JournalDirectory;
-import io.venation.journal.internal.JournalRepair;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.SegmentFormat;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamContent;
-import io.venation.journal.internal.UnprovenReceipts;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.FileErrors;
@@ -72,7 +71,7 @@ public final class SourceStream implements AutoCloseable {
     private Runnable onFollowed = () -> {};
 
     private final RefusedDatagrams refused = new RefusedDatagrams();
-    private UnprovenReceipts unproven = new UnprovenReceipts();
+
     /** Null if the sessions use no keys. */
     private HeadSigner signer;
 
@@ -104,12 +103,7 @@ public final class SourceStream implements AutoCloseable {
                 }
             }
         }
-        try {
-            FrameJournal.recover(directory, env.kernels(), env.epochClock());
-        } catch (final IOException _) {
-            // the intact frames can be served, and the next check reports the cause
-        }
-        control = JournalControl.open(directory);
+        control = FrameJournal.openRecovered(directory);
         if (!control.isWritable()) {
             control.close();
             throw new StoreException(
@@ -172,7 +166,7 @@ public final class SourceStream implements AutoCloseable {
     long generation() {
         if (control.generation() != generation) {
             generation = control.generation();
-            unproven = new UnprovenReceipts();
+
             timedEnd = 0;
             signers.remove(signer);
             signer = signers.add(directory, control, log);
@@ -334,17 +328,13 @@ public final class SourceStream implements AutoCloseable {
         return signer;
     }
 
-    UnprovenReceipts unproven() {
-        return unproven;
-    }
-
     JournalReader newReader() {
         return new JournalReader(directory, control, env.kernels());
     }
 
     /** Finds out whether a frame that a sink has rejected is damaged here, so that another sink can replace it. */
     void checkRejected(final long from) {
-        try (JournalRepair check = new JournalRepair(directory, control, env.kernels())) {
+        try (JournalCheck check = new JournalCheck(directory, control, env.kernels())) {
             final long damaged = check.nextDamaged(control.header().segmentOf(from));
             if (damaged != JournalControl.NOT_DAMAGED) {
                 control.damagedAgain(damaged);

@@ -10,18 +10,21 @@ import io.venation.internal.codec.link.RepairRequestEncoder;
 import io.venation.internal.codec.session.FailureCode;
 import io.venation.internal.codec.session.MessageHeaderDecoder;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.JournalCheck;
 import io.venation.journal.internal.JournalRepair;
-import io.venation.journal.internal.UnprovenReceipts;
 import io.venation.receipt.Digest;
 import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.session.SessionException;
 import io.venation.session.internal.ControlText;
+import io.venation.store.internal.SystemError;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
+import org.agrona.concurrent.EpochClock;
 
 /**
  * Exchanges damaged frames with the other end of a session. Either end can request them. A sealed frame takes two control
@@ -38,6 +41,7 @@ public final class RepairExchange implements AutoCloseable {
     private final Lane lane;
     private final JournalControl control;
     private final JournalRepair repair;
+    private final JournalCheck check;
     private final Consumer<String> log;
     private final byte[] part = new byte[PART_LENGTH];
     private final byte[] chainHead = new byte[ReceiptLayout.DIGEST_LENGTH];
@@ -62,22 +66,21 @@ public final class RepairExchange implements AutoCloseable {
     /** End of the frames that the other end can send. */
     private long peerEnd;
 
-    private long trustedEnd;
-
-    private long lastRepaired;
-    private int runLength;
+    /** The frame of the last answer. */
+    private long answered;
 
     public RepairExchange(
             final Lane lane,
             final Path directory,
             final JournalControl control,
             final FrameKernels kernels,
-            final UnprovenReceipts unproven,
+            final EpochClock clock,
             final Consumer<String> log) {
         this.lane = lane;
         this.control = control;
         this.log = log;
-        repair = new JournalRepair(directory, control, kernels, unproven);
+        repair = new JournalRepair(directory, control, kernels, clock);
+        check = repair.check;
     }
 
     /** Returns whether a message was one of this exchange. */
@@ -119,35 +122,44 @@ public final class RepairExchange implements AutoCloseable {
             giveUp(sequence);
             return;
         }
-        repair.otherSite(sequence < trustedEnd ? trustedEnd : peerEnd, sequence < trustedEnd);
         if (length == 0) {
-            requested = JournalControl.NOT_DAMAGED;
             logOnce(sequence, "is damaged or missing, also at " + lane.channel().peer());
-            repair.skip(sequence);
-            if (repair.isExhausted()) {
-                giveUp(sequence);
-            } else if (control.header().segmentOf(repair.wanted()) > sequence) {
-                hopeless.add(control.header().segmentOf(sequence));
+        } else {
+            OffHeap.put(frame + partOffset, ControlText.bytes(length, PART_LENGTH, message::getContent), 0, length);
+            if (partOffset == 0) {
+                return;
             }
-            return;
-        }
-        final byte[] bytes = ControlText.bytes(length, PART_LENGTH, message::getContent);
-        OffHeap.put(frame + partOffset, bytes, 0, length);
-        if (partOffset == 0) {
-            return;
         }
         requested = JournalControl.NOT_DAMAGED;
+        answered = sequence;
         message.getChainHead(chainHead, 0, chainHead.length);
-        final JournalRepair.Result result = repair.replace(sequence, frame, Digest.read(chainHead, 0));
-        if (result == JournalRepair.Result.REPAIRED) {
-            logRepair(sequence);
-        } else if (result == JournalRepair.Result.REFUSED) {
-            logOnce(
-                    sequence,
-                    "is damaged, and the frames of " + lane.channel().peer() + " do not fit into this journal");
-        }
-        if (result == JournalRepair.Result.REFUSED || repair.isExhausted()) {
+        try {
+            onResult(repair.onFrame(sequence, length == 0 ? 0 : frame, Digest.read(chainHead, 0)));
+        } catch (final IOException e) {
+            if (!SystemError.isDiskFull(e)) {
+                throw e;
+            }
+            logOnce(sequence, "is damaged, and its repair needs space for one more segment. Free some space");
             giveUp(sequence);
+        }
+    }
+
+    private void onResult(final JournalRepair.Result result) {
+        switch (result) {
+            case JournalRepair.Pending _ -> {}
+            case JournalRepair.Repaired(List<Long> sequences) -> {
+                logRepair(sequences);
+                if (!sequences.isEmpty()) {
+                    hopeless.clear(); // it can prove its neighbour
+                }
+            }
+            case JournalRepair.Lacking _ -> hopeless.add(control.header().segmentOf(answered));
+            case JournalRepair.Refused _ -> {
+                logOnce(
+                        answered,
+                        "is damaged, and the frames of " + lane.channel().peer() + " do not fit into this journal");
+                giveUp(answered);
+            }
         }
     }
 
@@ -162,16 +174,12 @@ public final class RepairExchange implements AutoCloseable {
         }
     }
 
-    /** Names only the first frames of a run, because a lost segment has thousands. */
-    private void logRepair(final long sequence) {
-        final boolean continues =
-                sequence == lastRepaired + 1 && sequence != control.header().segmentOf(sequence);
-        runLength = continues ? runLength + 1 : 1;
-        lastRepaired = sequence;
-        if (runLength <= LOGGED_RUN) {
-            log.accept("frame " + sequence + " was damaged, repaired from "
+    /** Names only the first frames, because a lost segment has thousands. */
+    private void logRepair(final List<Long> sequences) {
+        for (int i = 0; i < Math.min(LOGGED_RUN, sequences.size()); i++) {
+            log.accept("frame " + sequences.get(i) + " was damaged, repaired from "
                     + lane.channel().peer()
-                    + (runLength == LOGGED_RUN ? ". The log omits the frames that follow it in this segment" : ""));
+                    + (i + 1 == LOGGED_RUN ? ". The log omits the frames that follow it in this segment" : ""));
         }
     }
 
@@ -181,14 +189,8 @@ public final class RepairExchange implements AutoCloseable {
      */
     public boolean findsDamage(final long next) throws IOException {
         final long first = Math.max(control.first(), control.header().segmentOf(next - 1));
-        long damaged = repair.findDamage(first);
-        damaged = damaged < next ? damaged : JournalControl.NOT_DAMAGED;
-        for (long sequence = first; damaged == JournalControl.NOT_DAMAGED && sequence < next; sequence++) {
-            if (repair.isUnproven(sequence)) { // the repair has ended with its connection
-                damaged = sequence;
-            }
-        }
-        if (damaged == JournalControl.NOT_DAMAGED) {
+        final long damaged = check.findDamage(first);
+        if (damaged == JournalControl.NOT_DAMAGED || damaged >= next) {
             return false;
         }
         repair.prefer(damaged);
@@ -203,8 +205,8 @@ public final class RepairExchange implements AutoCloseable {
         final int length = control.header().segmentFrames();
         boolean hasFrames = false;
         for (long end = control.header().segmentOf(from) + length; end <= next; end += length) {
-            hasFrames = hasFrames || repair.find(Math.max(from, end - length)) != 0;
-            if (hasFrames && (repair.find(end - 1) == 0 || !repair.isChained(end - length)) && findsDamage(end)) {
+            hasFrames = hasFrames || check.find(Math.max(from, end - length)) != 0;
+            if (hasFrames && (check.find(end - 1) == 0 || !check.isChained(end - length)) && findsDamage(end)) {
                 return true;
             }
         }
@@ -213,12 +215,12 @@ public final class RepairExchange implements AutoCloseable {
 
     /** Returns whether only the receipt chain shows that a segment is damaged. A sink would accept each of its frames. */
     public boolean hasChangedLength(final long first) throws IOException {
-        return !repair.isChained(first) && repair.nextDamaged(first) == JournalControl.NOT_DAMAGED;
+        return !check.isChained(first) && check.nextDamaged(first) == JournalControl.NOT_DAMAGED;
     }
 
     /** Returns whether a frame is damaged, while the other end still repairs earlier ones. */
     public boolean delays(final long sequence) throws IOException {
-        return isBusy() && repair.find(sequence) == 0;
+        return isBusy() && check.find(sequence) == 0;
     }
 
     private boolean canRequest(final long sequence) {
@@ -229,7 +231,7 @@ public final class RepairExchange implements AutoCloseable {
 
     /** Returns whether a repair with the other end is advancing. */
     public boolean isBusy() {
-        return requested != JournalControl.NOT_DAMAGED || canRequest(repair.wanted());
+        return requested != JournalControl.NOT_DAMAGED || repair.isSubmitted() || canRequest(repair.wanted());
     }
 
     /** Allows new requests for frames that the other end has lacked, and returns whether it has. The sites can have changed meanwhile. */
@@ -237,7 +239,6 @@ public final class RepairExchange implements AutoCloseable {
         final boolean isDue = ++beatCount % RETRY_BEATS == 0;
         if (isDue) {
             hopeless.clear();
-            repair.retry();
         }
         return isDue;
     }
@@ -245,8 +246,7 @@ public final class RepairExchange implements AutoCloseable {
     /** Sets the end of the frames that the other end can send, and of those that count without a proof if none is possible. */
     public void peer(final long end, final long endOfTrusted) {
         peerEnd = end;
-        trustedEnd = Math.min(end, endOfTrusted);
-        repair.otherSite(end, false);
+        repair.otherSite(end, endOfTrusted);
     }
 
     /** Sends one message if there is something to repair. Returns the work done. */
@@ -257,7 +257,10 @@ public final class RepairExchange implements AutoCloseable {
         if (requested != JournalControl.NOT_DAMAGED) {
             return 0;
         }
-        repair.otherSite(peerEnd, false);
+        if (repair.isSubmitted()) {
+            onResult(repair.poll());
+            return repair.isSubmitted() ? 0 : 1;
+        }
         final long damaged = repair.wanted();
         if (!canRequest(damaged)) {
             repair.leave();
@@ -273,8 +276,8 @@ public final class RepairExchange implements AutoCloseable {
     }
 
     private int sendPart() throws IOException {
-        repair.chainHead(wanted).write(chainHead, 0);
-        final long found = repair.find(wanted);
+        check.chainHead(wanted).write(chainHead, 0);
+        final long found = check.find(wanted);
         final int length = found == 0 ? 0 : PART_LENGTH;
         if (found != 0) {
             OffHeap.get(found + sentLength, part, 0, length);

@@ -149,7 +149,7 @@ final class Damage {
                 && !Command.run(
                         world,
                         host,
-                        "status",
+                        "recovery",
                         process -> FrameJournal.recover(process.directory, world.kernels, process.env.epochClock()))) {
             return false;
         }

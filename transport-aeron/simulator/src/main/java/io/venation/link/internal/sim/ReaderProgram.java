@@ -76,6 +76,27 @@ final class ReaderProgram extends Program {
 
     @Override
     void open() throws IOException {
+        final List<Object> before = truth();
+        openReader();
+        if (!before.equals(truth())) {
+            world.fail(this + " has changed the state or a segment");
+        }
+    }
+
+    /** Returns the commits of the state files, and the names and lengths of the segments. */
+    private List<Object> truth() {
+        return host.disk.files(Host.DIRECTORY).stream()
+                .filter(file ->
+                        Holdings.isSegment(file) || Holdings.isPending(file) || StoredState.FILES.contains(file))
+                .<Object>map(file -> List.of(
+                        file,
+                        StoredState.FILES.contains(file)
+                                ? StoredState.commit(host.disk, file)
+                                : host.disk.length(file)))
+                .toList();
+    }
+
+    private void openReader() throws IOException {
         if (isConsumer) {
             consumer = own(LinkConsumer.open(directory, memory.isShared ? "shared" : CONSUMER));
             memory.isWarned |= consumer.position() < 0 && mayStartLate();

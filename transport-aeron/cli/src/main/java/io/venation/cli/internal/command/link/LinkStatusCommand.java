@@ -10,7 +10,6 @@ import io.venation.cli.internal.text.PathText;
 import io.venation.cli.internal.text.StatusJson;
 import io.venation.frame.internal.PrintableText;
 import io.venation.frame.internal.SealedFrameLayout;
-import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.PeerStatus;
@@ -35,7 +34,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.SystemEpochClock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -72,7 +70,7 @@ public final class LinkStatusCommand extends StorageCommand {
                     directory + ": is the parent of streams. Name one, or run: venation link list " + directory);
         }
         Signals.defer();
-        FrameJournal.recover(directory, kernels(), SystemEpochClock.INSTANCE);
+
         try (JournalControl control = JournalControl.open(directory)) {
             do {
                 control.requireInPlace();
