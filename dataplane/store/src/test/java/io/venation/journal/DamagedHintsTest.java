@@ -11,6 +11,7 @@ import io.venation.journal.internal.SegmentFormat;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.StreamEpoch;
+import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
@@ -207,6 +208,25 @@ final class DamagedHintsTest {
             assertEquals(
                     List.of(0L, 2L, StreamContent.MESSAGES),
                     List.of(control.durable(), control.expectedEnd(), control.content()));
+        }
+    }
+
+    /** A loss of power can bring the older page back too. */
+    @Test
+    void shouldNotLetEachFrameCountAgainWithAnOlderControlFile() throws IOException {
+        final Path directory = create("journal", true);
+        final Path file = directory.resolve(ControlMap.NAME);
+        final byte[] older;
+        try (FrameJournal journal = frames.open(directory, true)) {
+            final UUID epochId = journal.control().state().epoch().id();
+            Watermark.onAnnounced(journal.control(), Watermark.ALL, epochId);
+            older = Files.readAllBytes(file);
+            Watermark.onAnnounced(journal.control(), 0, epochId);
+            frames.append(journal, 1);
+        }
+        Files.write(file, older);
+        try (JournalControl control = JournalControl.open(directory)) {
+            assertEquals(List.of(END + 1L, (long) END), List.of(control.durable(), Watermark.of(control)));
         }
     }
 }

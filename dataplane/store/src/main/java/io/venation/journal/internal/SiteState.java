@@ -80,6 +80,9 @@ public final class SiteState {
     /** The {@code Watermark} of this epoch is not below this frame. */
     public long watermark;
 
+    /** How often a source has taken back its announcement that each durable frame counts here. */
+    public long withdrawals;
+
     /** By the id of each former epoch, the oldest first. */
     public final SequencedMap<UUID, Departure> departures = new LinkedHashMap<>();
 
@@ -229,6 +232,7 @@ public final class SiteState {
             members.write(out);
         }
         out.writeBoolean(hasPeer);
+        out.writeLong(withdrawals);
     }
 
     /** Reads what {@link #write} has written. */
@@ -257,6 +261,7 @@ public final class SiteState {
         state.followsSet = in.readBoolean();
         state.members = in.readBoolean() ? Members.read(in) : null;
         state.hasPeer = in.readBoolean();
+        state.withdrawals = in.readLong();
         return state;
     }
 }

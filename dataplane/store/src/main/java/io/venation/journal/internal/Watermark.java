@@ -1,6 +1,8 @@
 package io.venation.journal.internal;
 
 import io.venation.journal.internal.control.ControlSignal;
+import io.venation.store.internal.StoreFiles;
+import java.io.IOException;
 import java.util.UUID;
 
 /**
@@ -70,21 +72,41 @@ public final class Watermark {
         if (hasOwnSites(state)) {
             confirmed = confirmed(control, state, state.countedSites(), epochId);
         } else {
-            final long word = control.get(Gauge.SOURCE_WATERMARK);
-            confirmed = word == pack(word >>> CHECK_BITS, epochId) ? word >>> CHECK_BITS : 0;
+            confirmed = announced(control, state);
         }
         final long stored = state.watermark == ALL && !isAlone(state) ? 0 : state.watermark;
         return Math.max(confirmed, Math.max(stored, state.epoch().sequence()));
     }
 
-    /** Stores at a copy what its source has announced in an epoch. The watermark does not fall. */
-    public static void onAnnounced(final JournalView control, final long sequence, final UUID epochId) {
-        control.set(Gauge.SOURCE_WATERMARK, pack(Math.min(Math.max(sequence, of(control)), ALL), epochId));
+    private static long announced(final JournalView control, final SiteState state) {
+        final long word = control.get(Gauge.SOURCE_WATERMARK);
+        return word == pack(word >>> CHECK_BITS, state.epoch().id(), state) ? word >>> CHECK_BITS : 0;
+    }
+
+    /**
+     * Stores at a copy what its source has announced in an epoch. The watermark does not fall. An older control file may show an earlier
+     * value, so the end of {@link #ALL} goes into the state, before any further frame.
+     */
+    public static void onAnnounced(final JournalView control, final long sequence, final UUID epochId)
+            throws IOException {
+        final long reached = Math.min(Math.max(sequence, of(control)), ALL);
+        if (reached < ALL && announced(control, control.state()) == ALL) {
+            control.file()
+                    .keeper
+                    .update(
+                            state -> {
+                                state.withdrawals++;
+                                state.watermark = state.epoch().id().equals(epochId) ? reached : state.watermark;
+                            },
+                            StoreFiles.PLAIN);
+        }
+        control.set(Gauge.SOURCE_WATERMARK, pack(reached, epochId, control.state()));
         control.signal().send(ControlSignal.Change.CONFIRMED);
     }
 
-    private static long pack(final long sequence, final UUID epochId) {
-        final long check = (sequence ^ epochId.getLeastSignificantBits()) * 0x9e3779b97f4a7c15L;
+    private static long pack(final long sequence, final UUID epochId, final SiteState state) {
+        final long check = ((sequence ^ epochId.getLeastSignificantBits()) + (sequence == ALL ? state.withdrawals : 0))
+                * 0x9e3779b97f4a7c15L;
         return sequence << CHECK_BITS | check >>> (Long.SIZE - CHECK_BITS);
     }
 

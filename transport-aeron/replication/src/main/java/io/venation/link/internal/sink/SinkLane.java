@@ -268,7 +268,7 @@ final class SinkLane extends Lane {
         }
     }
 
-    private void onWatermark(final long sequence) {
+    private void onWatermark(final long sequence) throws IOException {
         Watermark.onAnnounced(
                 journal().control(),
                 sequence,
