@@ -13,6 +13,7 @@ import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlMap;
+import io.venation.journal.internal.state.StateFiles;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
 import io.venation.store.internal.StoreFiles;
@@ -228,5 +229,17 @@ final class DamagedHintsTest {
         try (JournalControl control = JournalControl.open(directory)) {
             assertEquals(List.of(END + 1L, (long) END), List.of(control.durable(), Watermark.of(control)));
         }
+    }
+
+    @Test
+    void shouldWriteBothStateFilesAgainFromTheMemoryOfAWriter() throws IOException {
+        final Path directory = create("journal", false);
+        try (FrameJournal journal = frames.open(directory, false)) {
+            for (final String name : StateFiles.NAMES) {
+                Files.delete(directory.resolve(name));
+            }
+            journal.check();
+        }
+        assertUnchanged(directory, false, "both state files");
     }
 }

@@ -1,5 +1,6 @@
 package io.venation.journal.internal.state;
 
+import io.venation.internal.codec.journal.PeerEntryEncoder;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.Lineage;
@@ -28,6 +29,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
@@ -53,7 +55,8 @@ final class Migration {
     private static final int GENERATION = 4_288;
     private static final int HISTORY_CHECKSUM = 4_312;
     private static final int STAMP = 4_328;
-    private static final int CONTROL_LENGTH = 8_192;
+    private static final int CONTROL_LENGTH =
+            ControlMap.PEERS_OFFSET + ControlMap.PEER_LIMIT * PeerEntryEncoder.BLOCK_LENGTH;
 
     private final Path directory;
     private final long[] segments;
@@ -113,7 +116,21 @@ final class Migration {
                 && generation() >= state.history.generation()) {
             state.end = durable;
         }
+        if (!state.role().isCopy()
+                && !Files.exists(directory.resolve("site-0"))
+                && !Files.exists(directory.resolve("site-1"))) {
+            state.watermark = Math.max(state.watermark, Math.min(earlyConfirmation(), state.end.sequence()));
+        }
         return state;
+    }
+
+    /** Returns what a copy has confirmed to a release before 0.2.0. Such an entry names no epoch, so it would not count. */
+    private long earlyConfirmation() {
+        return IntStream.range(0, ControlMap.PEER_LIMIT)
+                .map(index -> ControlMap.PEERS_OFFSET + index * PeerEntryEncoder.BLOCK_LENGTH)
+                .filter(entry -> word(entry + PeerEntryEncoder.epochTagEncodingOffset()) == 0)
+                .mapToLong(entry -> word(entry + PeerEntryEncoder.durableEncodingOffset()))
+                .reduce(0, Math::max);
     }
 
     private SiteState decode(final DataInputStream in) throws IOException {

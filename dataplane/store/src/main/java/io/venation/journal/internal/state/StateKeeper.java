@@ -4,6 +4,7 @@ import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.Refusals;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.control.ControlMap;
+import io.venation.store.StoreException;
 import io.venation.store.internal.StoreFiles;
 import io.venation.store.internal.SystemError;
 import java.io.IOException;
@@ -54,8 +55,14 @@ public final class StateKeeper {
     /** A process never returns to an earlier state than its own, even if both files are damaged or replaced. */
     private SiteState load(final long announced) throws IOException {
         final SiteState known = loaded == null ? null : loaded.state;
-        final SiteState state =
-                known != null && known.commit > 0 && !StateFiles.exist(directory) ? null : StateFiles.read(directory);
+        SiteState state = null;
+        try {
+            state = StateFiles.read(directory);
+        } catch (final StoreException e) {
+            if (known == null || known.commit == 0 || StateFiles.exist(directory)) {
+                throw e;
+            }
+        }
         if (known != null
                 && (state == null
                         || state.commit < known.commit

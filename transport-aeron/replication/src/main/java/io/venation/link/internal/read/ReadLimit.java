@@ -4,14 +4,12 @@ import io.venation.internal.CallGate;
 import io.venation.internal.Timers;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Gauge;
-import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.link.internal.peer.OwnSite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -26,10 +24,6 @@ public final class ReadLimit {
 
     private final JournalControl control;
     private final boolean hadId;
-    private final UUID openedEpochId;
-
-    /** What a copy had confirmed to a release before 0.2.0, or 0. Such a confirmation names no epoch, so the watermark ignores it. */
-    private final long earlyEnd;
 
     private boolean readsUnacknowledged;
     private boolean readsOnlyDurable;
@@ -37,24 +31,12 @@ public final class ReadLimit {
     ReadLimit(final Path directory, final JournalControl control) {
         this.control = control;
         hadId = OwnSite.exists(directory);
-        openedEpochId = control.state().epoch().id();
-        earlyEnd = hadId
-                ? 0
-                : control.peers().stream()
-                        .filter(peer -> !peer.hasEpoch())
-                        .mapToLong(PeerStatus::durable)
-                        .max()
-                        .orElse(0);
     }
 
     /** Returns the sequence after the frames that the reader may deliver. */
     public long end() {
         final long stored = storedEnd(); // first, because a new copy gets its id before its frames
-        if (!stopsAtWatermark()) {
-            return stored;
-        }
-        final long early = earlyEnd > 0 && control.state().epoch().id().equals(openedEpochId) ? earlyEnd : 0;
-        return Math.min(stored, Math.max(early, Watermark.of(control)));
+        return stopsAtWatermark() ? Math.min(stored, Watermark.of(control)) : stored;
     }
 
     private boolean stopsAtWatermark() {
