@@ -203,6 +203,11 @@ public final class JournalRepair implements AutoCloseable {
                             && running.generation == control.generation()
                     ? running
                     : begin(first, Pass.DAMAGED);
+            if (attempt.start == null
+                    && isRolledBack()
+                    && first > control.first()) { // its frames must continue the own ones
+                return end(first, new Lacking());
+            }
             if (sequence == attempt.wanted) {
                 take(attempt, address, chainHead);
                 request(attempt, sequence + 1);
@@ -407,10 +412,11 @@ public final class JournalRepair implements AutoCloseable {
         final int length = control.header().segmentFrames();
         final long damaged = first < control.first() || first >= control.durable() ? NONE : check.findDamage(first);
         long last = first; // the header of each proves the one before it, so the last one comes first
-        while (lacksHeader(last + length)) {
+        while (!isRolledBack() && lacksHeader(last + length)) {
             last += length;
         }
-        final long next = last > first ? last : damaged == NONE && lacksHeader(first - length) ? first - length : NONE;
+        final long neighbour = first + (isRolledBack() ? length : -length);
+        final long next = last > first ? last : damaged == NONE && lacksHeader(neighbour) ? neighbour : NONE;
         report(first, damaged == NONE ? next : damaged);
         enter(new Idle(result instanceof Repaired && damaged != NONE ? damaged : next));
         return result instanceof Refused && last > first ? new Lacking() : result;
