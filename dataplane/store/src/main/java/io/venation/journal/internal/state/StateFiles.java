@@ -43,6 +43,7 @@ public final class StateFiles {
     private static final int FILE_LIMIT = 16 << 20;
 
     /** The valid content of one file. */
+    @SuppressWarnings("ArrayRecordComponent") // no code compares or changes it
     private record Copy(int version, long commit, byte[] content) {}
 
     private StateFiles() {}
