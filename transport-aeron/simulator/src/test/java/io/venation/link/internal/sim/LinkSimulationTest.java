@@ -232,7 +232,7 @@ final class LinkSimulationTest {
                         "io.venation.journal.internal.PeerStatus",
                         "proof(",
                         code -> code.lconst_0().lreturn())
-                .assertFound(53, "is acknowledged with replicated=");
+                .assertFound(64, "is acknowledged with replicated=");
     }
 
     @Test
@@ -250,7 +250,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.sink.Failback",
                         "relation(",
                         code -> code.getstatic(relation, "NEWER", relation).areturn())
-                .assertFound(143, "goes back");
+                .assertFound(261, "goes back");
     }
 
     @Test
@@ -259,7 +259,7 @@ final class LinkSimulationTest {
                         "io.venation.journal.JournalControl",
                         "expectedEnd(",
                         code -> code.lconst_0().lreturn())
-                .assertFound(72, "without a");
+                .assertFound(99, "without a");
     }
 
     @Test
@@ -278,7 +278,7 @@ final class LinkSimulationTest {
     @Test
     void shouldFindAcknowledgementsIntoDeletedSegment() throws ReflectiveOperationException {
         new PlantedBug("io.venation.journal.internal.JournalSegment", "requireInPlace(", CodeBuilder::return_)
-                .assertFound(635, "is acknowledged");
+                .assertFound(711, "is acknowledged");
     }
 
     @Test
@@ -336,18 +336,18 @@ final class LinkSimulationTest {
                         "io.venation.journal.internal.Expiry",
                         "hides(",
                         code -> code.loadConstant(0).ireturn())
-                .assertFound(24, "after its expiry", LinkFault.RETENTION);
+                .assertFound(140, "after its expiry", LinkFault.RETENTION);
     }
 
     /** Each method decides on one rule between sites, and gets a constant result. */
     @ParameterizedTest
     @Tag("slow")
     @CsvSource({
-        "link.internal.peer.Follower, hasAwaitedFrames(, true, 688, is acknowledged with replicated=",
-        "journal.internal.PeerStatus, sharesIdentity(, false, 231, is acknowledged with replicated=",
+        "link.internal.peer.Follower, hasAwaitedFrames(, true, 748, is acknowledged with replicated=",
+        "journal.internal.PeerStatus, sharesIdentity(, false, 238, is acknowledged with replicated=",
         "link.internal.peer.Peer, mayPromote(, true, 306, a read-only site has moved",
-        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 246, records a gap",
-        "journal.internal.SharedPosition, hasPassed(, false, 329, moves the shared consumer"
+        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 400, records a gap",
+        "journal.internal.SharedPosition, hasPassed(, false, 333, moves the shared consumer"
     })
     void shouldFindBrokenRule(
             final String className, final String method, final boolean result, final long seed, final String failure)
@@ -368,7 +368,7 @@ final class LinkSimulationTest {
                         "warnings(",
                         code -> code.invokestatic(list, "of", MethodTypeDesc.of(list), true)
                                 .areturn())
-                .assertFound(262, "does not name that site");
+                .assertFound(338, "does not name that site");
     }
 
     @Test
@@ -378,7 +378,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.site.Losses",
                         "describe(",
                         code -> code.loadConstant("").areturn())
-                .assertFound(8_917, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
+                .assertFound(18_016, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
     }
 
     @Test

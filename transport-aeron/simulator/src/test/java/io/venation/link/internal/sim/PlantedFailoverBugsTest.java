@@ -14,14 +14,14 @@ final class PlantedFailoverBugsTest {
 
     /** The bugs are: a read ends the wait for a site, any copy takes over, and a site is admitted before it has caught up. */
     @ParameterizedTest
-    @CsvSource({"mayStopAwaiting(, 247", "isMember(, 1563", "hasCaughtUp(, 48"})
+    @CsvSource({"mayStopAwaiting(, 304", "isMember(, 1563", "hasCaughtUp(, 48"})
     void shouldFindConditionThatAlwaysHolds(final String method, final long seed) throws ReflectiveOperationException {
         new PlantedBug(SEAT, method, code -> code.iconst_1().ireturn()).assertFound(seed, BROKEN, LinkFault.ARBITER);
     }
 
     @Test
     void shouldFindSiteThatIsAdmittedWithoutBeingAwaited() throws ReflectiveOperationException {
-        new PlantedBug(SEAT, "await(", CodeBuilder::return_).assertFound(13, BROKEN, LinkFault.ARBITER);
+        new PlantedBug(SEAT, "await(", CodeBuilder::return_).assertFound(34, BROKEN, LinkFault.ARBITER);
     }
 
     @Test
@@ -30,7 +30,7 @@ final class PlantedFailoverBugsTest {
                         "io.venation.link.internal.site.DiskProbe",
                         "isFailing(",
                         code -> code.iconst_0().ireturn())
-                .assertFound(6, "its disk is dead", LinkFault.DEAD_DISK);
+                .assertFound(121, "its disk is dead", LinkFault.DEAD_DISK);
     }
 
     @Test
@@ -39,7 +39,7 @@ final class PlantedFailoverBugsTest {
                         "io.venation.link.internal.arbiter.Generations",
                         "isOfRow(",
                         code -> code.iconst_0().ireturn())
-                .assertFound(112, BROKEN, LinkFault.SECOND_ARBITER);
+                .assertFound(1397, BROKEN, LinkFault.SECOND_ARBITER);
     }
 
     @Test
