@@ -16,6 +16,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
@@ -35,11 +36,14 @@ final class SocketListener implements Requests.Listener {
     SocketListener(final Path socket, final Consumer<Call> receiver) throws IOException {
         this.socket = socket;
         this.receiver = receiver;
-        try (ShortPath path = ShortPath.to(socket)) {
-            Files.deleteIfExists(socket); // of a killed site
+        final Path pending =
+                socket.resolveSibling("socket.new"); // so that no command connects before the socket is ready
+        try (ShortPath path = ShortPath.to(pending)) {
+            Files.deleteIfExists(pending);
             server.bind(UnixDomainSocketAddress.of(path.path()), BACKLOG);
-            restrict(socket.resolveSibling(StoreLock.NAME));
-            fileKey = StoreFiles.fileKey(socket);
+            restrict(pending, socket.resolveSibling(StoreLock.NAME));
+            fileKey = StoreFiles.fileKey(pending);
+            Files.move(pending, socket, StandardCopyOption.ATOMIC_MOVE);
         } catch (final IOException e) {
             server.close();
             throw e;
@@ -48,9 +52,9 @@ final class SocketListener implements Requests.Listener {
     }
 
     /** The socket has begun with the mode of the umask, so its earlier connections do not count. */
-    private void restrict(final Path lock) throws IOException {
-        Files.setPosixFilePermissions(socket, Files.getPosixFilePermissions(lock));
-        PrivateFiles.keepOwner(socket, lock);
+    private void restrict(final Path pending, final Path lock) throws IOException {
+        Files.setPosixFilePermissions(pending, Files.getPosixFilePermissions(lock));
+        PrivateFiles.keepOwner(pending, lock);
         server.configureBlocking(false);
         for (SocketChannel early = server.accept(); early != null; early = server.accept()) {
             early.close();

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -92,6 +93,26 @@ final class UnixSocketsTest {
             sockets.trySend(stream, FORCE).orElseThrow().close();
             try (Call call = calls.take()) {
                 assertTrue(call.isWithdrawn());
+            }
+        }
+    }
+
+    @Test
+    void shouldTakeARequestThatComesAsSoonAsItsSocketAppears() throws Exception {
+        final Path stream = stream("s");
+        for (int i = 0; i < 200; i++) {
+            final FutureTask<Requests.Listener> start = new FutureTask<>(() -> sockets.listen(stream, call -> {
+                call.answer(new Answer.Done("taken"));
+                call.close();
+            }));
+            Thread.ofPlatform().start(start);
+            Optional<Reply> sent = Optional.empty();
+            while (sent.isEmpty()) {
+                sent = sockets.trySend(stream, FORCE);
+            }
+            try (Requests.Listener _ = start.get();
+                    Reply reply = sent.get()) {
+                assertEquals(new Answer.Done("taken"), await(reply));
             }
         }
     }
