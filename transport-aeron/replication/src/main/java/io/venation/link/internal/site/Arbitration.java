@@ -106,6 +106,11 @@ final class Arbitration implements Ownership {
     }
 
     @Override
+    public boolean isOwner() {
+        return isOwner;
+    }
+
+    @Override
     public boolean mayBegin() {
         return isOwner;
     }

@@ -32,6 +32,11 @@ interface Group {
         return Optional.empty();
     }
 
+    /** Returns whether this site is the owner. It then asks for each stream that another site leads. */
+    default boolean isOwner() {
+        return false;
+    }
+
     /** Returns why the copies should take over although they hear this site, or an empty text. */
     default String fault() {
         return "";

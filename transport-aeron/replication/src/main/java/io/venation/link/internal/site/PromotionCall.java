@@ -161,7 +161,9 @@ final class PromotionCall implements AutoCloseable {
             end(new Answer.Refused("is not promoted: " + reason
                     + (phase instanceof WithList
                             ? ". The list of the streams has moved here, so this stream is handed over as soon as possible"
-                            : "")));
+                            : stream.site.group.isOwner() && !stream.isList()
+                                    ? ". The other streams are at this site, so this one is handed over as soon as possible"
+                                    : "")));
         }
     }
 

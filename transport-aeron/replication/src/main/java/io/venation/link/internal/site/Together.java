@@ -57,7 +57,8 @@ final class Together implements Ownership {
         return MARK;
     }
 
-    private boolean isOwner() {
+    @Override
+    public boolean isOwner() {
         return list != null && streams.get(StreamList.NAME).isWritable();
     }
 

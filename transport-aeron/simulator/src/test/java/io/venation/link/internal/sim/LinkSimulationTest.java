@@ -77,6 +77,12 @@ final class LinkSimulationTest {
         assertNull(run(970_108_000_006_800L).failure());
     }
 
+    /** The site of a refused promotion leads the other stream, and soon asks for this one by itself. */
+    @Test
+    void shouldTellThatAnOwnerAsksAgainAfterARefusal() {
+        assertNull(run(103_777_000_401L).failure());
+    }
+
     /** Four messages have expired before the retention begins to wait for a consumer. */
     @Test
     void shouldNotHoldMessagesThatHadExpired() {
@@ -398,6 +404,6 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.replica.Attempt",
                         "whereabouts(",
                         code -> code.loadConstant("").areturn())
-                .assertFound(923, "has stepped down");
+                .assertFound(2_649, "has stepped down", LinkFault.OUTAGES, LinkFault.FAILOVER);
     }
 }
