@@ -9,11 +9,13 @@ import io.venation.link.internal.JournalSearch;
 import io.venation.store.StoreException;
 import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.concurrent.NanoClock;
@@ -28,6 +30,9 @@ public final class Deletion {
 
     /** A site that has the directory in its command line then creates it again within this time. */
     private static final long RETURN_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** Bytes of a name whose hidden form still fits into the 255 of a file system. */
+    private static final int NAME_LIMIT = 246;
 
     private final Path directory;
     private final Path hidden;
@@ -59,7 +64,10 @@ public final class Deletion {
     }
 
     private static Path hidden(final Path directory) {
-        return directory.resolveSibling("." + directory.getFileName() + ".deleted");
+        final String name = directory.getFileName().toString();
+        final byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+        return directory.resolveSibling(
+                "." + (bytes.length > NAME_LIMIT ? UUID.nameUUIDFromBytes(bytes) : name) + ".deleted");
     }
 
     /** Returns whether an earlier deletion of a stream has left files. */
