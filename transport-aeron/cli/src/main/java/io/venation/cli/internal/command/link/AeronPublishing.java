@@ -69,7 +69,7 @@ final class AeronPublishing {
         this.stream = stream;
         this.reader = reader;
         this.consumer = consumer;
-        endFrame = follows ? Long.MAX_VALUE : reader.endFrame();
+        endFrame = follows ? Long.MAX_VALUE : StreamReading.finalEnd(reader.control(), reader.endFrame());
     }
 
     /** Publishes until the end or a signal. Returns 0, or the negative result of the reader's last poll. */

@@ -237,7 +237,7 @@ public final class LinkReadCommand extends StorageCommand {
 
     private void copy(final StreamReading reading, final JournalControl control, final ReadProgress progress)
             throws IOException {
-        final long endFrame = reading.endFrame();
+        final long endFrame = StreamReading.finalEnd(control, reading.endFrame());
         while ((follows || reading.nextFrame() < endFrame) && !Signals.isRequested()) {
             final long readable = reading.endFrame();
             final int count = progress.printNext();

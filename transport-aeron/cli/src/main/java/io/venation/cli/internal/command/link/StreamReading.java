@@ -62,6 +62,12 @@ sealed interface StreamReading extends AutoCloseable permits ByteReading, Messag
         void run() throws IOException;
     }
 
+    /** Returns the frame before which a command without {@code --follow} stops. It must reach the frames that a copy has lost, to report them. */
+    static long finalEnd(final JournalControl control, final long endFrame) {
+        final long expected = control.expectedEnd(); // first, because a writer raises it last
+        return expected > control.readable() ? expected : endFrame;
+    }
+
     /** Returns "message" or "frame". */
     String unit();
 

@@ -8,6 +8,7 @@ import io.venation.MemoryFolder;
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.SiteRole;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,22 @@ final class LinkReadTest {
         assertTrue(run("consumer audit --to end", "").out().endsWith(" 1\n"));
         assertEquals("a\nb\n", run("read --unacknowledged", "").out());
         assertEquals("b\n", run("read --consumer billing --unacknowledged", "").out());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"write", "write --lines"})
+    void shouldFailAtTheFramesThatACopyHasLost(final String write) throws Exception {
+        run(write, "a\n");
+        run(write, "b\n");
+        try (JournalControl control = JournalControl.open(directory)) {
+            control.update(state -> state.apply(new SiteRole.Follow()));
+        }
+        new JournalCommands(directory).truncate(1);
+        final CommandRun read = CommandRun.withInput(new byte[0], words("read"));
+
+        assertEquals(1, read.exitCode(), read::toString);
+        assertEquals("a\n", read.out());
+        assertTrue(read.err().contains("were durable here"), read::toString);
     }
 
     /** The shell's {@code read} takes exactly one line from the pipe. */
