@@ -97,7 +97,7 @@ final class JournalRepairTest {
     }
 
     private JournalRepair newRepair(final JournalControl control) {
-        return new JournalRepair(damaged, control, frames.kernels, SystemEpochClock.INSTANCE);
+        return new JournalRepair(damaged, control, frames.kernels, SystemEpochClock.INSTANCE, UUID::randomUUID);
     }
 
     private int repair(final long found, final Path from) throws IOException {

@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.EpochClock;
 
@@ -119,6 +121,7 @@ public final class JournalRepair implements AutoCloseable {
     private final JournalReader reader;
     private final FrameKernels kernels;
     private final EpochClock clock;
+    private final Supplier<UUID> ids;
     private final FrameVerifier verifier;
 
     /** Contains the receipts of the draft. */
@@ -128,9 +131,14 @@ public final class JournalRepair implements AutoCloseable {
     private long otherEnd = Long.MAX_VALUE;
     private long vouchedEnd;
 
-    /** The caller closes the control file after this object. The kernels are those of its thread. */
+    /** The caller closes the control file after this object. The kernels are those of its thread, and the ids must be random. */
     public JournalRepair(
-            final Path directory, final JournalControl control, final FrameKernels kernels, final EpochClock clock) {
+            final Path directory,
+            final JournalControl control,
+            final FrameKernels kernels,
+            final EpochClock clock,
+            final Supplier<UUID> ids) {
+        this.ids = ids;
         this.directory = directory;
         this.control = control;
         this.kernels = kernels;
@@ -319,8 +327,8 @@ public final class JournalRepair implements AutoCloseable {
     private Digest copyUntil(final Attempt attempt, final long sequence) throws IOException {
         if (attempt.draft == null) {
             control.requireInPlace();
-            attempt.draft =
-                    SegmentDraft.begin(directory, control.file, control.header().at(attempt.first, attempt.start));
+            attempt.draft = SegmentDraft.begin(
+                    directory, control.file, control.header().at(attempt.first, attempt.start), ids.get());
             chain.reset(attempt.first, attempt.start);
         }
         attempt.draft.copyUntil(sequence, receipt -> chain.append(receipt, ReceiptLayout.LENGTH, 1));

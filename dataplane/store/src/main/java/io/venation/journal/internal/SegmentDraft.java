@@ -67,10 +67,11 @@ public final class SegmentDraft implements AutoCloseable {
         }
     }
 
-    /** Creates a draft without frames. */
-    static SegmentDraft begin(final Path directory, final ControlFile control, final SegmentHeader header)
+    /** Creates a draft without frames. The id must be random, because several processes can repair one journal. */
+    static SegmentDraft begin(
+            final Path directory, final ControlFile control, final SegmentHeader header, final UUID id)
             throws IOException {
-        final Path path = directory.resolve(PREFIX + UUID.randomUUID());
+        final Path path = directory.resolve(PREFIX + id);
         try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             StoreFiles.write(channel, header.page(control.format()), 0);
             return new SegmentDraft(directory, control, path, header.firstSequence());

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,7 +93,8 @@ final class PackedSegmentTest {
     /** Answers the requests of a repair until readers find no damage. They report the last damaged frame first. */
     private void repair() throws IOException {
         try (JournalControl control = JournalControl.open(folder);
-                JournalRepair repair = new JournalRepair(folder, control, frames.kernels, SystemEpochClock.INSTANCE)) {
+                JournalRepair repair = new JournalRepair(
+                        folder, control, frames.kernels, SystemEpochClock.INSTANCE, UUID::randomUUID)) {
             int requests = 0;
             for (List<Long> damaged = unreadable(); !damaged.isEmpty(); damaged = unreadable()) {
                 control.damaged(damaged.getLast());
@@ -174,7 +176,8 @@ final class PackedSegmentTest {
         }
         final byte[] before = Files.readAllBytes(segment);
         try (JournalControl control = JournalControl.open(folder);
-                JournalRepair repair = new JournalRepair(folder, control, frames.kernels, SystemEpochClock.INSTANCE)) {
+                JournalRepair repair = new JournalRepair(
+                        folder, control, frames.kernels, SystemEpochClock.INSTANCE, UUID::randomUUID)) {
             assertFalse(repair.onFrame(4, seal(4, 129), heads.get(4)) instanceof JournalRepair.Repaired);
         }
         assertArrayEquals(before, Files.readAllBytes(segment));

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
@@ -79,7 +80,7 @@ public final class RepairExchange implements AutoCloseable {
         this.lane = lane;
         this.control = control;
         this.log = log;
-        repair = new JournalRepair(directory, control, kernels, clock);
+        repair = new JournalRepair(directory, control, kernels, clock, UUID::randomUUID);
         check = repair.check;
     }
 
