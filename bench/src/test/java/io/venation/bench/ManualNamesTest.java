@@ -125,7 +125,7 @@ final class ManualNamesTest {
             \\n## JSON\\n`rolle`                              | field rolle
             `venation_link_log_frames`                        | metric venation_link_log_frames
             `Sight`                                           | type Sight
-            `Succession`                                      | type Succession
+            `RoleChanges`                                     | type RoleChanges
             `JournalRewind`                                   | type JournalRewind
             ```java\\nfinal SiteState state;\\n```            | type SiteState
             `Log.sealWorkers`                                 | member Log.sealWorkers
