@@ -17,6 +17,7 @@ import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import org.agrona.CloseHelper;
@@ -111,7 +112,7 @@ final class OpenSegments implements AutoCloseable {
      * site does that, whichever way they arrive. Only the appending thread.
      */
     void allowBlocks(final long address, final long stride, final int count) throws IOException {
-        for (int i = 0; i < count && last != withBlocks; i++) {
+        for (int i = 0; i < count && !Objects.equals(last, withBlocks); i++) {
             if (MessageLayout.isBlock(address + i * stride + SealedFrameLayout.FRAME_OFFSET)) {
                 if (!control.hasBlocks()) {
                     control.keeper.update(state -> state.format = SegmentFormat.PACKED_BLOCKS, files);
@@ -193,7 +194,7 @@ final class OpenSegments implements AutoCloseable {
                 rewrite(segment, from, end);
             }
             final long bytes = segment.payloadBytes();
-            space.onForce(end - from, bytes - (segment == published ? forcedBytes : 0));
+            space.onForce(end - from, bytes - (Objects.equals(segment, published) ? forcedBytes : 0));
             if (end == segment.limit) {
                 trim(segment);
             }
@@ -201,7 +202,7 @@ final class OpenSegments implements AutoCloseable {
             segment.force(files);
             control.hints.add(Timing.FSYNC, (SystemNanoClock.INSTANCE.nanoTime() - startNs) / 1_000);
             requireInPlace(segment, from - 1, end);
-            if (segment != published) {
+            if (!Objects.equals(segment, published)) {
                 control.requireInPlace(); // otherwise the next line could replace a segment of another journal
                 segment.publish(directory, files);
                 CloseHelper.quietClose(published);
@@ -296,7 +297,7 @@ final class OpenSegments implements AutoCloseable {
 
     /** If the system has evicted the pages of a failed force, the rewrite copies the old content of the disk. So this method verifies it. */
     private void rewrite(final JournalSegment segment, final long from, final long end) throws IOException {
-        if (segment != published) {
+        if (!Objects.equals(segment, published)) {
             segment.writeHeader(pending.getFirst().header, control.file.format());
         }
         segment.rewrite(from, end);
@@ -318,7 +319,7 @@ final class OpenSegments implements AutoCloseable {
             draft.file.publish(directory, files);
             if (old != null) {
                 published = Segments.openToWrite(directory, control.file, old.first);
-                last = last == old ? published : last;
+                last = Objects.equals(last, old) ? published : last;
                 CloseHelper.quietClose(old);
                 published.truncate(control.written());
                 forcedBytes = 0;

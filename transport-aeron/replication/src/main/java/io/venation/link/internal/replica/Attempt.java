@@ -168,7 +168,7 @@ final class Attempt {
         if (isGranted || now.neighbours().stream().anyMatch(site -> site.commonEnd() > progress)) {
             return isStalled(now) ? Obstacle.of("the last frames of the original do not arrive") : Optional.empty();
         }
-        final boolean waits = isAsking() && !isForced ? !isStalled(now) : awaitsAnswers(now);
+        final boolean waits = (isAsking() && !isForced) ? !isStalled(now) : awaitsAnswers(now);
         return waits
                 ? Optional.empty()
                 : Obstacle.of("the original is unreachable, or no peer of this site is the original"

@@ -122,7 +122,8 @@ final class OrderCalls implements AutoCloseable {
                 given.add(waiting.order);
             }
         }
-        return stream.orders.retainAll(given) | stream.orders.addAll(given);
+        final boolean hasLost = stream.orders.retainAll(given);
+        return stream.orders.addAll(given) || hasLost;
     }
 
     private void answer(final Waiting waiting, final long nowNs) throws IOException {

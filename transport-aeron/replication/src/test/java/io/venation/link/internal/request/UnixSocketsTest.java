@@ -50,7 +50,7 @@ final class UnixSocketsTest {
     private static Answer await(final Reply reply) throws IOException {
         Optional<Answer> answer = reply.poll();
         while (answer.isEmpty()) {
-            Thread.yield();
+            Thread.onSpinWait();
             answer = reply.poll();
         }
         return answer.get();
