@@ -78,6 +78,11 @@ public final class StateKeeper {
 
     /** Changes the state durably. Writes nothing if it is unchanged and settled. */
     public SiteState update(final Consumer<SiteState> change, final StoreFiles files) throws IOException {
+        if (!control.isWritable()) {
+            throw new StoreException(
+                    directory,
+                    "cannot be changed, because its file control cannot be written. Run the command as its owner, on a writable disk with free space");
+        }
         control.requireInPlace();
         return control.locked(() -> store(change, files));
     }

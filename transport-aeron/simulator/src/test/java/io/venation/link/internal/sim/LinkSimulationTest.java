@@ -83,6 +83,12 @@ final class LinkSimulationTest {
         assertNull(run(103_777_000_401L).failure());
     }
 
+    /** The operator forgets a site while the disk is full, so that the command has no control file that it can write. */
+    @Test
+    void shouldRefuseToChangeAStateWithoutAWritableControlFile() {
+        assertNull(run(990_108_000_001_186L).failure());
+    }
+
     /** Four messages have expired before the retention begins to wait for a consumer. */
     @Test
     void shouldNotHoldMessagesThatHadExpired() {
