@@ -85,6 +85,7 @@
     <field name="durableCheck" id="43" type="uint64" description="hash of that tag and the durable position"/>
     <field name="publications" id="44" type="uint64" description="changes when a holder of the lock has made the positions anew"/>
     <field name="failedForce" id="45" type="uint64" description="all bits set from a failed force of a segment until its frames are written again"/>
+    <field name="awaitsPeers" id="46" type="uint64" description="all bits set while an original that has just started asks its peers"/>
   </sbe:message>
   <sbe:message name="PeerEntry" id="3" blockLength="512" description="state of the stream at another site, from the third page of the control file">
     <field name="name" id="1" type="PeerName"/>

@@ -185,6 +185,21 @@ public final class JournalControl implements JournalView, AutoCloseable {
         return keeper.update(change, StoreFiles.PLAIN);
     }
 
+    /** Returns whether clients should write here, for the link's own classes. Allocates nothing. */
+    public boolean invitesWriters() {
+        return !awaitsPeers() && state().invitesWriters(); // the site stores a later epoch before it ends the wait
+    }
+
+    /** Returns whether this original has just started, and has not heard its peers or lacks their frames. */
+    public boolean awaitsPeers() {
+        return hints.awaitsPeers();
+    }
+
+    /** Sets that, for the link's own classes. */
+    public void awaitsPeers(final boolean awaits) {
+        hints.awaitsPeers(awaits);
+    }
+
     /** Repairs the files of the state, and the length of this one. Call it about once a second. */
     public void checkHints() throws IOException {
         requireInPlace();

@@ -99,9 +99,11 @@ final class JournalRewindTest {
     private Lineage takeOver(final Path directory, final long sequence) throws IOException {
         try (JournalControl control = JournalControl.open(directory);
                 JournalReader reader = new JournalReader(directory, control, frames.kernels)) {
-            final Lineage common = new Lineage(control.state().lineage.epochs().stream()
-                    .takeWhile(epoch -> epoch.number() == 0 || epoch.sequence() < sequence)
-                    .toList());
+            final Lineage common = new Lineage(
+                    control.state().lineage.epochs().stream()
+                            .takeWhile(epoch -> epoch.number() == 0 || epoch.sequence() < sequence)
+                            .toList(),
+                    null);
             final ChainPosition start = new ChainPosition(sequence, reader.chainHead(sequence));
             return common.with(common.last().next(new UUID(7, sequence), start, sequence, StreamEpoch.Cause.TAKE_OVER));
         }

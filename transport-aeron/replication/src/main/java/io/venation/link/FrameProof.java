@@ -159,7 +159,7 @@ public record FrameProof(UUID streamId, long sequence, Digest digest, byte[] pay
         final Digest chainHead = reader.chainHead(first);
         final List<SignedHead> heads = SignedHeads.read(directory, first).stream()
                 .filter(head -> head != null
-                        && head.streamId().equals(control.header().streamId())
+                        && head.streamId().equals(control.state().streamId())
                         && head.suite().equals(control.header().suite())
                         && head.chainHead().equals(chainHead)
                         && head.end() > last

@@ -15,6 +15,7 @@ import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.CredentialWatch;
+import io.venation.link.internal.site.Drills;
 import io.venation.link.internal.site.OneDisk;
 import io.venation.link.internal.write.MessageWriter;
 import java.io.IOException;
@@ -181,7 +182,9 @@ public record StreamStatus(
                 warnings.add(
                         "this site has handed the stream over, and knows no new original yet. If that lasts, run `venation link promote` again at the other site");
             }
-            if (Watermark.isAlone(state)) {
+            if (state.lineage.drill() != null) {
+                warnings.add(Drills.WARNING);
+            } else if (Watermark.isAlone(state)) {
                 warnings.add(OneDisk.warning(state));
             } else if (state.isWritable() && state.countedSites() > 0 && sites.isEmpty()) {
                 warnings.add(
@@ -280,7 +283,7 @@ public record StreamStatus(
     private static void addWarnings(final List<String> warnings, final Peer site, final SiteState state) {
         if (!site.alert().isEmpty()) {
             warnings.add(site.alert());
-        } else if (!site.hasSeenEpoch() && state.role().fence() == null) {
+        } else if (!site.hasSeenEpoch() && state.role().fence() == null && state.lineage.drill() == null) {
             warnings.add(
                     site.connection().name() + " has not seen epoch "
                             + state.epoch().text()

@@ -51,6 +51,8 @@ final class Keeper implements AutoCloseable {
     private static final Phase NO_WRITER = new Starting("its writer has not started");
     private static final Phase UNCONFIRMED = new Starting(
             "this original has earlier messages that no other site has confirmed. Connect one, or call continueAlone() if it is lost");
+    private static final Phase RESUMING =
+            new Starting("this original has just started, and asks its peers for messages that it can have lost");
     private static final Phase UNRECORDED =
             new Starting("the arbiter does not name this site as the original, or has not answered yet");
     private static final Phase ISOLATED =
@@ -202,6 +204,7 @@ final class Keeper implements AutoCloseable {
             enter(NO_STREAM);
             return Math.clamp((System.nanoTime() - createdNs) / 8, ABSENT_NS, CHECK_NS); // a site can wait for many
         }
+        final boolean awaitsPeers = control.awaitsPeers(); // first, because a later epoch ends that
         final SiteState state = control.state();
         if (appender != null) {
             appender.settle();
@@ -215,6 +218,8 @@ final class Keeper implements AutoCloseable {
         }
         if (!state.isWritable()) {
             enter(NOT_ORIGINAL);
+        } else if (awaitsPeers && appender == null) {
+            enter(RESUMING);
         } else if (!state.invitesWriters()
                 && (state.members.size() == 0
                         || state.members.health().problem().isEmpty())) {
@@ -268,7 +273,10 @@ final class Keeper implements AutoCloseable {
         if (phase.equals(NO_WRITER) && System.nanoTime() - openedNs < CHECK_NS) {
             return false;
         }
-        if (phase.equals(NOT_ORIGINAL) || phase.equals(NO_STREAM) || phase.equals(UNRECORDED)) {
+        if (phase.equals(NOT_ORIGINAL)
+                || phase.equals(NO_STREAM)
+                || phase.equals(UNRECORDED)
+                || phase.equals(RESUMING)) {
             openedNs = System.nanoTime() - CHECK_NS;
             enter(NO_WRITER);
         }

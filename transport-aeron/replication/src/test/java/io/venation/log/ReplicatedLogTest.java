@@ -218,13 +218,20 @@ final class ReplicatedLogTest extends Sites {
         assertEquals(List.of("one", "two"), rest(log.read(Position.START)));
     }
 
+    /** An original that starts has another reason at first, while it asks its peers. */
+    private static void awaitRefusal(final String reason, final Log log) throws Exception {
+        Turns.until(() -> failure(NotStoredException.class, log.append(bytes("refused")))
+                .getMessage()
+                .contains(reason));
+    }
+
     @Test
     void shouldReportNoRoleUntilItsArbiterOrTheOperatorNamesIt() throws Exception {
         prepare();
         final Failover absent = Failover.of(URI.create("http://" + FreePort.findAddress() + "/shop"), null)
                 .withMinInSync(1);
         final Log log = start(builder("a", "b").failover(absent).timeout(SHORT)).log("orders");
-        assertContains("the arbiter does not name", failure(NotStoredException.class, log.append(bytes("refused"))));
+        awaitRefusal("the arbiter does not name", log);
         assertFalse(log.role().isOriginal());
         log.continueAlone();
         assertEquals(2, awaitOriginal(log).position().number());
@@ -248,7 +255,7 @@ final class ReplicatedLogTest extends Sites {
         prepare();
         final Position end = appendInDoubt();
         final Log log = start(builder("a", "b").timeout(SHORT)).log("orders");
-        assertContains("no other site has confirmed", failure(NotStoredException.class, log.append(bytes("early"))));
+        awaitRefusal("no other site has confirmed", log);
         assertFalse(log.role().isOriginal());
 
         start("b", "a");

@@ -28,7 +28,9 @@ public enum Alert {
     /** As {@link #OVERTAKEN}, but the gap is allowed, and waits for the answer of another peer. */
     GAP_WAITS(11),
     /** Only one of both sites has an arbiter, or their keys differ. */
-    OTHER_ARBITER(12);
+    OTHER_ARBITER(12),
+    /** The site rehearses a failover, so it has another stream. */
+    DRILL(13);
 
     /** In the control file. */
     public final int code;
@@ -44,7 +46,7 @@ public enum Alert {
                     case NOT_PERMITTED ->
                         " is or follows a site that has taken the stream over, but lacks the permission promote:"
                                 + stream
-                                + ", so this site continues. If that is a drill, give that site a new directory afterwards. Otherwise add the permission with `venation keys trust`";
+                                + ", so this site continues. If that is a real failover, add the permission with `venation keys trust`. If that is a drill, give that site a new directory afterwards";
                     case CONFLICT ->
                         " has another original than this site. Choose one, and start the link at the sites of the other with --rewind";
                     case ROLLED_BACK ->
@@ -64,6 +66,8 @@ public enum Alert {
                         " lacks earlier frames that still wait for their acknowledgement, so it does not count. Connect the other sites, or give that site a new directory while this one runs";
                     case OTHER_ARBITER ->
                         " does not have the same arbiter or the same --together as this site, so their streams do not move together. Give all sites the same path in --arbiter, or --together";
+                    case DRILL ->
+                        " is in a drill, so it copies and confirms nothing. To end the drill, give that site a new directory";
                     case OTHER_STREAM -> " has another stream with this name. Give one of the sites a new directory";
                     case NEEDS_REWIND ->
                         " has taken the stream over, and lacks frames of this site. To move them to a separate journal and follow, run `venation link rewind` here, or start the link with --rewind";

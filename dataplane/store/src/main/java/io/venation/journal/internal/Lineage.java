@@ -12,11 +12,15 @@ import java.util.stream.Stream;
 /**
  * Lists the epochs that have led to the frames of a site. Each is the parent of the next.
  *
- * @param epochs the last 1..{@value #LIMIT}, the oldest first.
+ * @param epochs the last 1..{@value #LIMIT},  the oldest first.
+ * @param drill  the id of the stream since a drill has split it off, or null. It outlasts the epoch in which the drill began.
  */
-public record Lineage(List<StreamEpoch> epochs) {
+public record Lineage(List<StreamEpoch> epochs, UUID drill) {
     /** A lineage with so many epochs fits into one message. */
     public static final int LIMIT = 64;
+
+    /** In the byte with the count of the epochs. */
+    private static final int DRILL_BIT = 0x80;
 
     /** Tells how another site's epoch relates to this one. */
     public enum Relation {
@@ -35,8 +39,10 @@ public record Lineage(List<StreamEpoch> epochs) {
 
     /** Returns the lineage of a stream without a take-over. */
     public static Lineage of(final UUID streamId) {
-        return new Lineage(List.of(
-                new StreamEpoch(streamId, streamId, 0, 0, SegmentHeader.NO_HEAD, 0, StreamEpoch.Cause.CREATION)));
+        return new Lineage(
+                List.of(new StreamEpoch(
+                        streamId, streamId, 0, 0, SegmentHeader.NO_HEAD, 0, StreamEpoch.Cause.CREATION)),
+                null);
     }
 
     public StreamEpoch last() {
@@ -48,14 +54,26 @@ public record Lineage(List<StreamEpoch> epochs) {
     }
 
     public Lineage with(final StreamEpoch epoch) {
-        return new Lineage(Stream.concat(epochs.stream(), Stream.of(epoch)).toList());
+        return new Lineage(Stream.concat(epochs.stream(), Stream.of(epoch)).toList(), drill);
+    }
+
+    /** Returns the lineage of a drill that begins with the last epoch, and has its id. */
+    public Lineage asDrill() {
+        return new Lineage(epochs, last().id());
+    }
+
+    /** Returns the id by which other sites know the stream, given the one in its files. */
+    public UUID streamId(final UUID ofFiles) {
+        return drill == null ? ofFiles : drill;
     }
 
     public Relation relationOf(final Lineage other) {
         if (last().id().equals(other.last().id())) {
             return Relation.SAME;
         }
-        if (other.contains(last().id())) {
+        // Each epoch descends from the first one, which an old stream no longer lists.
+        if (other.contains(last().id())
+                || (last().number() == 0 && other.epochs.getFirst().number() > 0)) {
             return Relation.NEWER;
         }
         return contains(other.last().id())
@@ -85,7 +103,10 @@ public record Lineage(List<StreamEpoch> epochs) {
     }
 
     public void write(final DataOutput out) throws IOException {
-        out.writeByte(epochs.size());
+        out.writeByte(epochs.size() | (drill == null ? 0 : DRILL_BIT));
+        if (drill != null) {
+            Fields.writeId(out, drill);
+        }
         for (final StreamEpoch epoch : epochs) {
             epoch.write(out);
         }
@@ -94,7 +115,9 @@ public record Lineage(List<StreamEpoch> epochs) {
     /** Reads a lineage, which can come from another site. */
     public static Lineage read(final DataInput in) throws IOException {
         final List<StreamEpoch> epochs = new ArrayList<>();
-        final int count = in.readUnsignedByte();
+        final int head = in.readUnsignedByte();
+        final int count = head & ~DRILL_BIT;
+        final UUID drill = head == count ? null : Fields.readId(in);
         if (count < 1 || count > LIMIT) {
             throw new IOException("a lineage has " + count + " epochs");
         }
@@ -104,6 +127,6 @@ public record Lineage(List<StreamEpoch> epochs) {
                 throw new IOException("an epoch does not follow its parent");
             }
         }
-        return new Lineage(epochs);
+        return new Lineage(epochs, drill);
     }
 }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.UUID;
 
@@ -114,6 +115,11 @@ public final class SiteState {
         role = role.after(event, lineage);
     }
 
+    /** Returns the id that sites compare and sign. In a drill, the segments and the positions keep that of the real stream. */
+    public UUID streamId() {
+        return lineage.streamId(header.streamId());
+    }
+
     public StreamEpoch epoch() {
         return lineage.last();
     }
@@ -167,6 +173,9 @@ public final class SiteState {
 
     /** Moves to another epoch. With a fork, which can be null, the journal ends there, whatever the epochs record. */
     public void enter(final Lineage next, final boolean leads, final JournalHistory.Entry removal) {
+        if (!Objects.equals(lineage.drill(), next.drill())) {
+            throw new IllegalStateException("a site follows no other stream: own=" + lineage + ", next=" + next);
+        }
         long removedNumber = Long.MAX_VALUE;
         if (removal != null) {
             end = new ChainPosition(removal.sequence(), removal.chainHead());

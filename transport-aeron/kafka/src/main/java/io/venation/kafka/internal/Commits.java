@@ -55,7 +55,7 @@ final class Commits {
 
     /** Changes the settings of some partitions at all sites that {@code acks=all} needs, or throws the error for the client. */
     void changeSettings(final List<Topic> partitions, final UnaryOperator<StreamSettings> change, final Client client) {
-        if (!partitions.stream().allMatch(topic -> topic.control.state().invitesWriters())) {
+        if (!partitions.stream().allMatch(topic -> topic.control.invitesWriters())) {
             throw Errors.NOT_LEADER_OR_FOLLOWER.exception("this site is not the original of the stream");
         }
         final List<SharedCommit> commits = storeSettings(partitions, change);

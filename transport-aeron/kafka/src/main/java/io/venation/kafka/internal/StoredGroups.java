@@ -135,8 +135,7 @@ final class StoredGroups {
                     final long idleMs = nowMs - entry.getValue().note().usedMs();
                     if (groups.hasMembers(entry.getKey())) {
                         renew(topic, entry.getKey(), idleMs, nowMs);
-                    } else if (idleMs > EXPIRY_MS + SharedCommit.RENEWAL_MS
-                            && topic.control.state().invitesWriters()) {
+                    } else if (idleMs > EXPIRY_MS + SharedCommit.RENEWAL_MS && topic.control.invitesWriters()) {
                         expire(topic, entry.getKey(), entry.getValue(), "it was not used for seven days");
                     }
                 }

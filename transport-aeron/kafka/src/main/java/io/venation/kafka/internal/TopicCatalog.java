@@ -215,7 +215,7 @@ final class TopicCatalog implements AutoCloseable {
         } else { // the operator still has to add the stream at the other sites
             commits.storeSettings(
                     partitions.stream()
-                            .filter(topic -> topic.control.state().invitesWriters())
+                            .filter(topic -> topic.control.invitesWriters())
                             .toList(),
                     change);
         }

@@ -59,7 +59,7 @@ final class TopicWriters implements AutoCloseable {
     TopicWriter require(final boolean waitsForAll) {
         final SiteState state = topic.control.state();
         usedNs = System.nanoTime();
-        if (!state.invitesWriters()) {
+        if (!topic.control.invitesWriters()) {
             throw Errors.NOT_LEADER_OR_FOLLOWER.exception("this site is not the original of the stream");
         }
         if (waitsForAll && !Watermark.isAlone(state)) {

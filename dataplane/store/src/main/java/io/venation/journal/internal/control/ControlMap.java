@@ -63,6 +63,7 @@ public final class ControlMap implements AutoCloseable {
     private static final int PUBLICATIONS_OFFSET =
             POSITIONS_OFFSET + JournalControlEncoder.publicationsEncodingOffset();
     private static final int FAILED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.failedForceEncodingOffset();
+    private static final int AWAITS_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.awaitsPeersEncodingOffset();
     private static final int RECENT_TIMES_OFFSET = POSITIONS_OFFSET + 2_048;
     private static final int RECENT_TIME_COUNT = 256;
     /** If the two times of a frame differ by more, the exact one belongs to another frame. */
@@ -242,6 +243,17 @@ public final class ControlMap implements AutoCloseable {
 
     public void onFilesReplaced() {
         add(FILES_OFFSET, 1);
+    }
+
+    public boolean awaitsPeers() {
+        return get(AWAITS_OFFSET) == ALL_BITS;
+    }
+
+    public void awaitsPeers(final boolean awaits) {
+        if (awaits != awaitsPeers()) {
+            set(AWAITS_OFFSET, awaits ? ALL_BITS : 0);
+            signal.send(ControlSignal.Change.STATE);
+        }
     }
 
     public boolean isRewinding() {

@@ -39,7 +39,7 @@ public final class OriginalCheck implements AutoCloseable {
         }
 
         boolean isWritable(final boolean isThorough) {
-            if (!control.state().invitesWriters()) {
+            if (!control.invitesWriters()) {
                 return false;
             }
             if (isThorough || !hasEnd || control.expectedEnd() > control.durable()) {
@@ -128,7 +128,7 @@ public final class OriginalCheck implements AutoCloseable {
 
     private static boolean isWritable(final Path directory) {
         try (JournalControl control = JournalControl.open(directory)) {
-            return control.state().invitesWriters()
+            return control.invitesWriters()
                     && StreamStatus.of(directory, control, System.currentTimeMillis())
                             .isWritable();
         } catch (final IOException _) { // there is no journal yet, or the status shows the error

@@ -82,7 +82,7 @@ public final class LinkStatusText {
         record Frames(UUID stream, long first, Digest chainHead, long refusedDatagrams, List<Range> gaps) {}
         final JournalControl.Position position = control.durablePosition();
         return new Frames(
-                control.header().streamId(),
+                control.state().streamId(),
                 control.first(),
                 position == null ? null : position.chainHead(),
                 control.refusedDatagrams(),

@@ -203,7 +203,7 @@ public final class HeadSigner implements AutoCloseable {
         final SignedHead head = SignedHead.decode(bytes);
         final SegmentHeader header = control.header();
         if (head == null
-                || !head.streamId().equals(header.streamId())
+                || !head.streamId().equals(control.state().streamId())
                 || head.firstSequence() % header.segmentFrames() != 0
                 || head.tree().size() > header.segmentFrames()
                 || head.firstSequence() > control.durable() - head.tree().size()) {
@@ -371,7 +371,7 @@ public final class HeadSigner implements AutoCloseable {
             return false;
         }
         final SegmentHeader header = control.header();
-        segment = new SegmentHeader(header.streamId(), header.suite(), header.segmentFrames(), first, head);
+        segment = new SegmentHeader(control.state().streamId(), header.suite(), header.segmentFrames(), first, head);
         tree = new CompactRange(hasher);
         chain.reset(first, head);
         latest = Math.max(latest, first);

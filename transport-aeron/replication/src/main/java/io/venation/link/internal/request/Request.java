@@ -23,6 +23,9 @@ public sealed interface Request {
         }
     }
 
+    /** Makes the site the original of another stream, which continues its frames. Its answer is {@link Answer.Promoted}. */
+    record Drill() implements Request {}
+
     /** Lets the original acknowledge on one disk until another site has caught up. Its answer is {@link Answer.Done}, with a warning. */
     record ContinueAlone() implements Request {}
 
@@ -42,6 +45,7 @@ public sealed interface Request {
                 out.writeBoolean(isAlone);
                 out.writeBoolean(awaitsFollower);
             }
+            case Drill() -> out.writeByte('D');
             case ContinueAlone() -> out.writeByte('C');
             case Allow(Order order, long patienceNs) -> {
                 out.writeByte('A');
@@ -54,6 +58,7 @@ public sealed interface Request {
     static Request read(final DataInput in) throws IOException {
         return switch (in.readByte()) {
             case 'P' -> new Promote(in.readBoolean(), in.readBoolean(), in.readBoolean());
+            case 'D' -> new Drill();
             case 'C' -> new ContinueAlone();
             case 'A' -> new Allow(Order.named(in.readUTF()), in.readLong());
             default -> throw new IOException("the request is unknown");

@@ -130,7 +130,7 @@ final class Failback {
     /** Starts the search, after the source has refused the history of this journal. */
     void begin() throws IOException {
         final FrameJournal journal = stream.journal();
-        if (!reply.streamId().equals(journal.control().header().streamId())) {
+        if (!lineage.streamId(reply.streamId()).equals(journal.control().state().streamId())) {
             throw refusal("it belongs to another stream", "To copy the source, choose a new directory");
         }
         low = Math.max(journal.control().first(), reply.first()) - 1;

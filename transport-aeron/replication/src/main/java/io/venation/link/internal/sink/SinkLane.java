@@ -157,7 +157,7 @@ final class SinkLane extends Lane {
         (journal == null ? SegmentHeader.NO_HEAD : journal.chainHead()).write(digest, 0);
         final byte[] streamId = journal == null
                 ? new byte[2 * Long.BYTES]
-                : SegmentHeader.bytes(journal.control().header().streamId());
+                : SegmentHeader.bytes(journal.control().state().streamId());
         final byte[] streamName = LinkProtocol.bytes(stream.name);
         final byte[] lineage =
                 LinkProtocol.bytes(journal == null ? null : journal.control().state().lineage);
@@ -365,8 +365,14 @@ final class SinkLane extends Lane {
         if (!Suite.isByte(reply.suite())) {
             throw new SessionException(origin() + " has the unknown suite " + reply.suite() + ". Update Venation here");
         }
-        stream.create(new SegmentHeader(
-                reply.streamId(), Suite.ofByte(reply.suite()), reply.segmentFrames(), reply.next(), reply.chainHead()));
+        stream.create(
+                new SegmentHeader(
+                        reply.streamId(),
+                        Suite.ofByte(reply.suite()),
+                        reply.segmentFrames(),
+                        reply.next(),
+                        reply.chainHead()),
+                reply.lineage().drill());
         openRepair();
     }
 

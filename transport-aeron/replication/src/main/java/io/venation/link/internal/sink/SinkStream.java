@@ -147,11 +147,12 @@ public final class SinkStream implements AutoCloseable {
         }
     }
 
-    void create(final SegmentHeader header) throws IOException {
+    void create(final SegmentHeader header, final UUID drill) throws IOException {
         if (requiresDirectory && !Files.isDirectory(directory)) {
             throw new StoreException(directory, "was deleted");
         }
         final SiteState state = new SiteState(header, true);
+        state.lineage = new Lineage(state.lineage.epochs(), drill);
         state.members = hasArbiter ? Members.NONE : null;
         use(FrameJournal.create(directory, state, env.newKernels(), env.epochClock()));
         peers.own.establish(() -> newId);

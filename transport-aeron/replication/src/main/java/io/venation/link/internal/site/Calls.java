@@ -59,6 +59,7 @@ final class Calls implements AutoCloseable {
             case Request.Allow allow
             when stream.isOpen() || allow.order() == Order.CREATE -> orders.add(call, allow, nowNs);
             case Request.Promote promote when stream.isOpen() -> roles.add(call, promote);
+            case Request.Drill _ when stream.isOpen() -> end(call, roles.drill());
             case Request.ContinueAlone _ when stream.isOpen() -> end(call, continueAlone());
             default ->
                 end(

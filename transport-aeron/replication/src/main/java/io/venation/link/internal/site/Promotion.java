@@ -18,7 +18,7 @@ public final class Promotion implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger("io.venation.log.Site");
 
     private final Path directory;
-    private final Request.Promote request;
+    private final Request request;
     private final Caller caller;
     private final SiteCall call;
     private boolean needsService;
@@ -32,7 +32,8 @@ public final class Promotion implements AutoCloseable {
         this(directory, Request.Promote.of(isForced), Caller.SYSTEM);
     }
 
-    public Promotion(final Path directory, final Request.Promote request, final Caller caller) throws IOException {
+    /** The request is a {@link Request.Promote} or a {@link Request.Drill}. */
+    public Promotion(final Path directory, final Request request, final Caller caller) throws IOException {
         SiteCall.requireJournal(directory);
         this.directory = directory;
         this.request = request;
@@ -79,11 +80,14 @@ public final class Promotion implements AutoCloseable {
         if (ofList.isPresent() && ofList.get().poll() == null) {
             return null;
         }
-        try (StoppedSite site = new StoppedSite(directory, request, caller.epochClock())) {
+        try (StoppedSite site = new StoppedSite(directory, caller.epochClock())) {
+            if (!(request instanceof Request.Promote promote)) {
+                return site.drill();
+            }
             // only a service can fetch the frames of other sites
-            return site.takesOver() && ServiceLock.isReleased(directory) && call.maySiteStart(0)
+            return site.takesOver(promote) && ServiceLock.isReleased(directory) && call.maySiteStart(0)
                     ? null
-                    : site.promote();
+                    : site.promote(promote);
         }
     }
 

@@ -102,6 +102,15 @@ final class RoleChanges implements AutoCloseable {
         return isNew;
     }
 
+    /** Begins a drill. A site with an arbiter could otherwise replace the real original in its record. */
+    Answer drill() throws IOException {
+        if (stream.site.options.arbitration() != null) {
+            return new Answer.Refused(
+                    "cannot be a drill while its site has an arbiter. Start the site without --arbiter");
+        }
+        return Drills.begin(stream.directory, control(), following::openJournal);
+    }
+
     /** Returns whether something has happened that a busy replica can be waiting for. This is much cheaper than a decision. */
     boolean hasNews() {
         try {

@@ -7,6 +7,7 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.JournalDirectory;
+import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.SegmentHeader;
@@ -51,6 +52,9 @@ final class SiteStream extends StreamContext implements AutoCloseable {
     /** During a promotion, so that its timeouts and the end of a connection count soon. */
     private static final long BUSY_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** No report announces that a connection has failed, or that the last frames have arrived. */
+    private static final long RESUMING_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final long IDENTITY_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** A switchover has no original for a shorter time. */
@@ -59,6 +63,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
     private final Following following = new Following(this, this::seat);
     private final RoleChanges roles = new RoleChanges(this, following, this::recordedEpoch);
     private final Calls calls = new Calls(this, roles);
+    private final Resumption resumption = new Resumption(this);
     private final ConflictWatch conflicts = new ConflictWatch();
 
     /** Null unless this site shows that it runs the stream. */
@@ -213,6 +218,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
         final SiteState state = served.control.state();
         final Report source = following.link() == null ? null : reportOf(following.link());
         return !replica.isBusy()
+                && !resumption.isAsking()
                 && state.isSettled
                 && (state.isWritable()
                         ? source == null
@@ -285,6 +291,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
             mayHavePlan = true;
             final long nowNs = site.env.clock().nanoTime();
             identityNs = nowNs - IDENTITY_NS; // due in this turn, which has read the clock earlier
+            resumption.onOpened(nowNs);
             seat = site.options.arbitration() == null ? null : new Seat(this, site.options.arbitration(), nowNs);
             if (seat != null) {
                 attempt(seat::doubtRole);
@@ -339,6 +346,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
         if (seat != null) {
             seat.hear(heard);
         }
+        resumption.decide(heard, nowNs);
         roles.decide(heard, nowNs);
         final SiteState state = served.control.state();
         conflicts.observe(served, state, site.env.epochClock().time());
@@ -355,6 +363,9 @@ final class SiteStream extends StreamContext implements AutoCloseable {
             following.decide(state, nowNs);
         }
         watchForOriginal(state, heard, nowNs);
+        if (resumption.isAsking()) {
+            dueNs = nowNs + RESUMING_CHECK_NS;
+        }
         if (replica.isBusy()) {
             dueNs = nowNs + BUSY_CHECK_NS;
             site.hurry();
@@ -419,8 +430,8 @@ final class SiteStream extends StreamContext implements AutoCloseable {
                 continue; // the connection of a killed process lasts for some seconds, and has the former name
             }
             final Peer peer = served.peers.named(exchange.peer());
-            if (!other.journal().streamId().equals(served.control.header().streamId())) {
-                peer.alert(Alert.OTHER_STREAM);
+            if (!other.journal().streamId().equals(served.control.state().streamId())) {
+                peer.alert(alertFor(other.journal().lineage()));
                 continue;
             }
             heard.addFirst(new Heard(peer, other, exchange));
@@ -441,6 +452,14 @@ final class SiteStream extends StreamContext implements AutoCloseable {
             }
         }
         return heard;
+    }
+
+    /** A site in a drill expects that its peers have another stream. */
+    private Alert alertFor(final Lineage other) {
+        if (served.control.state().lineage.drill() != null) {
+            return null;
+        }
+        return other.drill() == null ? Alert.OTHER_STREAM : Alert.DRILL;
     }
 
     private void compareArbiters(final Peer peer, final Report other) {

@@ -1,6 +1,5 @@
 package io.venation.link.internal.site;
 
-import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamEpoch;
@@ -135,9 +134,9 @@ final class SourceChoice {
             return false;
         }
         if (state == null) {
-            return !mayBeDrill(link, peer);
+            return peer.lineage().drill() == null || isOnlyDrill(link, peer);
         }
-        if (!peer.streamId().equals(state.header.streamId())
+        if (!peer.streamId().equals(state.streamId())
                 || !admits(link, peer.lineage(), peer.site(), peer.isOriginal())) {
             return false;
         }
@@ -161,18 +160,18 @@ final class SourceChoice {
         return grant != null && grant.id().equals(stream.reportOf(link).request());
     }
 
-    /** An empty site cannot compare epochs. So it first hears the peers that may promote, if another one has taken the stream over. */
-    private boolean mayBeDrill(final Link link, final Report.Journal peer) {
-        final boolean waits = peer.isOriginal()
-                && peer.lineage().last().number() > 0
-                && !mayPromote(link)
-                && stream.site.links.stream().anyMatch(other -> mayPromote(other) && stream.reportOf(other) == null);
-        if (waits) {
-            stream.logOnce("waiting for the other peers, because " + link.name()
-                    + " has taken the stream over without the permission promote:" + PrintableText.of(stream.name)
-                    + " here");
+    /** An empty site copies a drill only if all its peers have answered, and none has another stream. */
+    private boolean isOnlyDrill(final Link link, final Report.Journal drill) {
+        final boolean isOnly = stream.site.links.stream()
+                .map(stream::reportOf)
+                .allMatch(other -> other != null
+                        && other.kind() != Report.Kind.UNKNOWN
+                        && (other.journal() == null
+                                || other.journal().streamId().equals(drill.streamId())));
+        if (!isOnly) {
+            stream.logOnce(link.name() + " is in a drill, so this site waits for the stream of its other peers");
         }
-        return waits;
+        return isOnly;
     }
 
     /** Returns whether the journal may enter the epoch of a peer. */

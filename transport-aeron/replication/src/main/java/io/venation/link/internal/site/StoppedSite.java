@@ -17,14 +17,14 @@ import org.agrona.concurrent.EpochClock;
 /** Answers a promotion for a journal that no site runs. It refuses a switchover, which needs the peers. */
 final class StoppedSite implements AutoCloseable {
     private final Path directory;
-    private final Request.Promote request;
+
     private final EpochClock clock;
     private final FrameKernels kernels = Kernels.select();
     private final JournalControl control;
 
-    StoppedSite(final Path directory, final Request.Promote request, final EpochClock clock) throws IOException {
+    StoppedSite(final Path directory, final EpochClock clock) throws IOException {
         this.directory = directory;
-        this.request = request;
+
         this.clock = clock;
         control = FrameJournal.openRecovered(directory);
         if (!control.isWritable()) {
@@ -34,11 +34,11 @@ final class StoppedSite implements AutoCloseable {
     }
 
     /** Returns whether {@link #promote} would begin an epoch. */
-    boolean takesOver() throws IOException {
+    boolean takesOver(final Request.Promote request) throws IOException {
         return request.isForced() && (!control.state().isWritable() || Losses.needsEpoch(directory, control, kernels));
     }
 
-    Answer.Promoted promote() throws IOException {
+    Answer.Promoted promote(final Request.Promote request) throws IOException {
         if (!request.isForced() && !control.state().isWritable()) {
             throw new StoreException(
                     directory,
@@ -48,7 +48,7 @@ final class StoppedSite implements AutoCloseable {
                                     : "`venation link run` has ended here, and the original can have handed over. Start it, and run this command again")
                             + Losses.adviseForce(missing()));
         }
-        final Answer.Promoted answer = takesOver()
+        final Answer.Promoted answer = takesOver(request)
                 ? takeOver()
                 : new Answer.Promoted(control.update(_ -> {}).epoch(), false, "", List.of(), "");
         return request.isAlone() ? answer.alone(OneDisk.begin(directory, control)) : answer;
@@ -58,12 +58,24 @@ final class StoppedSite implements AutoCloseable {
         return Losses.describe(directory, control, kernels, List.of());
     }
 
-    private Answer.Promoted takeOver() throws IOException {
+    Answer.Promoted drill() throws IOException {
+        final Answer answer = Drills.begin(directory, control, this::openJournal);
+        if (answer instanceof Answer.Refused(String reason)) {
+            throw new StoreException(directory, reason);
+        }
+        return (Answer.Promoted) answer;
+    }
+
+    private FrameJournal openJournal() throws IOException {
         if (FrameJournal.hasWriter(directory)) {
             throw new StoreException(
                     directory, "is open for writing. End its `venation link sink` or its writer first");
         }
-        try (FrameJournal journal = FrameJournal.open(directory, kernels, clock, true)) {
+        return FrameJournal.open(directory, kernels, clock, true);
+    }
+
+    private Answer.Promoted takeOver() throws IOException {
+        try (FrameJournal journal = openJournal()) {
             final StreamEpoch epoch = journal.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.TAKE_OVER);
             final String missing = missing();
             journal.lead(epoch, _ -> {});

@@ -55,7 +55,7 @@ abstract class StreamContext {
 
     /** Returns null without an open journal. */
     final UUID streamId() {
-        return isOpen() ? served.control.header().streamId() : null;
+        return isOpen() ? served.control.state().streamId() : null;
     }
 
     final boolean isWritable() {

@@ -111,7 +111,7 @@ final class Comparison implements AutoCloseable {
     Verdict compare() throws IOException {
         control.requireInPlace(); // a deleted control file does not announce a new epoch
         final long next = request.next();
-        final boolean isSameStream = control.header().streamId().equals(request.streamId());
+        final boolean isSameStream = control.state().streamId().equals(request.streamId());
         final Lineage.Relation relation =
                 !request.isEmpty() && isSameStream ? peer.meet(request.lineage(), request.site()) : null;
         final boolean isOwnEpoch = relation == Lineage.Relation.SAME && !control.isCopy() && !request.isOriginal();

@@ -171,7 +171,7 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
         final SourceStream stream = find(name);
         if (stream != null
                 && report.journal() != null
-                && report.journal().streamId().equals(stream.control.header().streamId())) {
+                && report.journal().streamId().equals(stream.control.state().streamId())) {
             exchanges.add(from);
             try {
                 stream.peers.named(from.peer()).onReport(report.journal());

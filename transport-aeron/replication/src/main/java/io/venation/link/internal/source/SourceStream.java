@@ -7,6 +7,7 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.Retention;
+import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.JournalCheck;
 import io.venation.journal.internal.JournalDirectory;
@@ -116,6 +117,7 @@ public final class SourceStream implements AutoCloseable {
                     "is the tail of a rewound journal, which no sink can copy. Read it: venation link read "
                             + directory);
         }
+        control.awaitsPeers(false); // a killed site can have left that
         peers = new Peers(env, directory, name, control, log);
         peers.list().forEach(peer -> peer.entry().streaming(false));
 
@@ -208,7 +210,7 @@ public final class SourceStream implements AutoCloseable {
                 control.durablePosition(), () -> new JournalControl.Position(control.durable(), SegmentHeader.NO_HEAD));
         return state.isSettled || state.commit == 0
                 ? new Report.Journal(
-                        control.header().streamId(),
+                        control.state().streamId(),
                         state.lineage,
                         state.role().isCopy(),
                         state.role().fence() != null,
@@ -230,6 +232,14 @@ public final class SourceStream implements AutoCloseable {
         try (JournalReader reader = newReader()) {
             final Digest own = other.durable() == end.sequence() ? end.chainHead() : reader.chainHead(other.durable());
             return own != null && !own.equals(other.chainHead());
+        }
+    }
+
+    /** Lets this original fetch the further frames that a copy of its epoch has reported. */
+    public void adopt(final Peer copy, final Report.Journal journal) throws IOException {
+        if (journal.durable() > control.expectedEnd() && !journal.chainHead().equals(SegmentHeader.NO_HEAD)) {
+            copy.alert(Alert.ROLLED_BACK);
+            expectFrames(new ChainPosition(journal.durable(), journal.chainHead()), journal.messageCount() >= 0);
         }
     }
 

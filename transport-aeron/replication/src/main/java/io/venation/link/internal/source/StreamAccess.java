@@ -69,7 +69,7 @@ final class StreamAccess {
             return named;
         }
         final List<SourceStream> same = streams.stream()
-                .filter(stream -> stream.control.header().streamId().equals(streamId))
+                .filter(stream -> stream.control.state().streamId().equals(streamId))
                 .toList();
         final List<SourceStream> candidates = same.isEmpty() ? streams : same;
         final List<SourceStream> allowed = allowed(candidates);

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -114,13 +115,21 @@ final class Audit {
                 && message.reign.equals(host.holdings.reign)
                 && !hasGap
                 && !world.roles.isRolledBack()
-                && copyCount(message) == 0;
+                && !message.reign.beginsDrill
+                && copyCount(message, 1) == 0;
     }
 
-    private long copyCount(final Message message) {
-        return world.machines.stream()
-                .filter(site -> !site.equals(message.reign.host) && wasDurable(site.holdings, message))
-                .count();
+    /** Reads the disks again only if the known copies do not suffice. */
+    private long copyCount(final Message message, final int wanted) {
+        final List<Holdings> others = world.machines.stream()
+                .filter(site -> !site.equals(message.reign.host))
+                .map(site -> site.holdings)
+                .toList();
+        final long known =
+                others.stream().filter(site -> site.everDurable.get(message.id)).count();
+        return known >= wanted
+                ? known
+                : others.stream().filter(site -> wasDurable(site, message)).count();
     }
 
     /** Checks each deletion of a segment by the retention. */
@@ -247,10 +256,10 @@ final class Audit {
     /** Checks only the number that the writers require. */
     void checkSiteCount(final Host host, final Message message) {
         final Reign reign = message.reign;
-        if (!reign.equals(host.holdings.reign) || hasGap || world.roles.isRolledBack()) {
+        if (!reign.equals(host.holdings.reign) || reign.beginsDrill || hasGap || world.roles.isRolledBack()) {
             return;
         }
-        final long found = copyCount(message);
+        final long found = copyCount(message, reign.leastSiteCount);
         if (found < reign.leastSiteCount) {
             world.fail(message + " is below the watermark of " + host + ", but was durable at " + found + " copies");
         }

@@ -28,7 +28,9 @@ final class GroupAudit {
     void onAcknowledged(final Host host, final String group, final long next, final boolean isFirst) {
         acknowledged.add(group);
         if (world.arbiter == null) {
-            if (isFirst && world.machines.stream().allMatch(other -> other.equals(host) || lacks(other, group))) {
+            if (isFirst
+                    && !host.holdings.reign.beginsDrill
+                    && world.machines.stream().allMatch(other -> other.equals(host) || lacks(other, group))) {
                 fail("the first commit of " + group + " is acknowledged, but is durable only at " + host);
             }
             return;

@@ -2,6 +2,7 @@ package io.venation.link.internal.sim;
 
 import io.venation.journal.FrameJournal;
 import io.venation.journal.internal.StreamEpoch;
+import io.venation.link.internal.request.Request;
 import io.venation.link.internal.scrub.Gaps;
 import io.venation.link.internal.write.Originals;
 import java.util.Comparator;
@@ -104,7 +105,9 @@ final class Operator {
                 && host.running(PromoteProgram.class).isEmpty()) {
             host.stop(SinkProgram.class);
             world.setAudit.isWaived |= isForced;
-            final Program command = new PromoteProgram(world, host, isForced);
+            final boolean isDrill = isForced && host.isDrilled && world.nowMs() % 3 != 0;
+            final Program command =
+                    new PromoteProgram(world, host, isDrill ? new Request.Drill() : Request.Promote.of(isForced));
             command.start();
             command.step();
             world.secondStream.promote(host, isForced);
@@ -154,7 +157,9 @@ final class Operator {
         return host.isInDrill()
                 && (host.holdings.isTwin()
                         || !host.equals(host.holdings.reign.host)
-                        || world.hosts.stream().anyMatch(other -> other.advises("If that is a drill")));
+                        || world.hosts.stream()
+                                .anyMatch(other ->
+                                        other.advises("If that is a drill") || other.advises("To end the drill")));
     }
 
     private boolean lacksEarlierFrames(final Host host) {

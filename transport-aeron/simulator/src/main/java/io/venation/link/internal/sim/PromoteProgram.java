@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /** Runs what {@code venation link promote} runs, and checks that its output is true. */
 final class PromoteProgram extends Program {
-    private final boolean isForced;
+    private final Request request;
     private final Reign parent;
     private final boolean hadOriginal;
     private final List<Host> startPeers;
@@ -25,9 +25,15 @@ final class PromoteProgram extends Program {
 
     private Promotion promotion;
 
-    PromoteProgram(final LinkWorld world, final Host host, final boolean isForced) {
-        super(world, host, isForced ? "promote --force" : "promote");
-        this.isForced = isForced;
+    PromoteProgram(final LinkWorld world, final Host host, final Request request) {
+        super(
+                world,
+                host,
+                "promote"
+                        + (request instanceof Request.Promote promote
+                                ? promote.isForced() ? " --force" : ""
+                                : " --drill"));
+        this.request = request;
         world.roles.allowEpoch(host);
         world.siteAudit.onPromotion(host);
         parent = host.holdings.reign;
@@ -64,7 +70,7 @@ final class PromoteProgram extends Program {
 
     @Override
     void open() throws IOException {
-        promotion = own(new Promotion(directory, Request.Promote.of(isForced), caller()));
+        promotion = own(new Promotion(directory, request, caller()));
     }
 
     @Override
@@ -81,6 +87,7 @@ final class PromoteProgram extends Program {
         if (result != null
                 && isAudited()
                 && result.isChanged()
+                && request instanceof Request.Promote // a drill promises nothing about the frames of other sites
                 && !world.setAudit.isRecorded(result.epoch()) // the arbiter has come first
                 && result.epoch().cause() == StreamEpoch.Cause.TAKE_OVER
                 && parent.equals(host.holdings.reign.parent)) {

@@ -50,6 +50,9 @@ final class Reign {
     /** Whether the reign has begun on a damaged disk or at a new site, so that it can lack acknowledged messages. */
     boolean mayLackMessages;
 
+    /** Whether a drill has begun with it. Its watermark then needs no copy. */
+    boolean beginsDrill;
+
     boolean isHandedOver;
 
     /** Whether its site has got an older directory, which the guarantees exclude. */

@@ -19,7 +19,7 @@ final class Roles {
     /** The sites at which the operator has ever asked for a new epoch. */
     private final Set<Host> promoted = new HashSet<>();
 
-    /** The first reign of each site. An empty site cannot know that its only source is in a drill. */
+    /** The first reign of each site. An empty site cannot know that its only source has taken over without the permission. */
     private final Map<Host, Reign> joined = new HashMap<>();
 
     private boolean isRolledBack;
@@ -78,6 +78,15 @@ final class Roles {
         if (state != null && (site.state == null || site.state.hold.isEmpty())) {
             site.heldFrom = state.first;
         }
+        if (before != null
+                && site.state != null
+                && state != null
+                && !state.streamId().equals(site.state.streamId())
+                && reigns.containsKey(state.epoch().id())
+                && !reigns.get(state.epoch().id()).host.equals(host)) {
+            world.fail(host + " has changed to the stream of "
+                    + reigns.get(state.epoch().id()));
+        }
         site.state = state;
         site.reign = state == null ? null : reigns.computeIfAbsent(state.epoch().id(), _ -> begin(host, state.epoch()));
         if (before == null) {
@@ -98,6 +107,7 @@ final class Roles {
         world.trace(
                 reign + " begins by " + epoch.cause() + " at frame " + epoch.sequence() + ", after " + reign.parent);
         isRolledBack |= host.holdings.hasStaleSegment;
+        reign.beginsDrill = epoch.id().equals(host.holdings.state.lineage.drill());
         reign.mayLackMessages =
                 (host.holdings.isDamaged || host.isLate) && epoch.cause() != StreamEpoch.Cause.SWITCHOVER;
         if (epoch.cause() == StreamEpoch.Cause.SWITCHOVER) {

@@ -1,6 +1,7 @@
 package io.venation.link.internal.sim;
 
 import io.venation.internal.PrivateFiles;
+import io.venation.journal.JournalControl;
 import io.venation.link.internal.site.SiteOptions;
 import io.venation.link.internal.site.SiteStreams;
 import io.venation.link.internal.site.StreamDirectories;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Runs what {@code venation link run} runs. */
@@ -26,6 +28,7 @@ final class ServiceProgram extends Program {
         this.rewinds = rewinds;
         this.restarts = restarts;
         listens = host.listens;
+
         peers = world.listed(host);
     }
 
@@ -93,6 +96,27 @@ final class ServiceProgram extends Program {
     @Override
     int turn() {
         final int work = Network.serve(this);
-        return mount.isKilled() ? work : site.doWork(work);
+        if (mount.isKilled()) {
+            return work;
+        }
+        final boolean hasAwaited = awaitsPeers();
+        final int all = site.doWork(work);
+        if (hasAwaited && !mount.isKilled()) {
+            control()
+                    .filter(JournalControl::invitesWriters)
+                    .ifPresent(own -> world.siteAudit.onResumed(this, own.durable()));
+        }
+        return all;
+    }
+
+    private Optional<JournalControl> control() {
+        return site.source().streams().stream()
+                .filter(stream -> stream.name.equals(Host.STREAM))
+                .map(stream -> stream.control)
+                .findAny();
+    }
+
+    boolean awaitsPeers() {
+        return control().filter(JournalControl::awaitsPeers).isPresent();
     }
 }

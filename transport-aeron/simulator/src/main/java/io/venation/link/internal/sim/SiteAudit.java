@@ -4,6 +4,7 @@ import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.sim.Messages.Message;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -119,6 +120,26 @@ final class SiteAudit {
                         && other.keeps(sequence)) {
                     world.fail(host + " records a gap at frame " + sequence + ", which its peer " + peer + " has");
                 }
+            }
+        }
+    }
+
+    /** Checks that an original which invites clients after its start has the frames of each copy that has answered. */
+    void onResumed(final ServiceProgram service, final long durable) {
+        final Host host = service.host;
+        for (final MemoryChannel channel : service.channels) {
+            final Holdings other = channel.peerHost.holdings;
+            if (channel.hasReport()
+                    && service.peers.contains(channel.peerHost)
+                    && Objects.equals(other.reign, host.holdings.reign)
+                    && !channel.peerHost.isDrilled
+                    && !other.isRelayed
+                    && !other.isDamaged
+                    && !hasTwinMessage(channel.peerHost)
+                    && other.state.role().isCopy()
+                    && other.frameEnd() > durable) {
+                world.fail(host + " invites clients at frame " + durable + ", but " + channel.peerHost
+                        + " has further frames");
             }
         }
     }

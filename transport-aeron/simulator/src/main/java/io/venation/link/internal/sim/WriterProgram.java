@@ -258,7 +258,8 @@ final class WriterProgram extends Program implements WriterListener {
                 if (message.number < count && isChecked(message, message.number == count - 1)) {
                     final boolean waitsForCopy =
                             isDefault && message.needsCopy && message.number >= writer.recovered.number();
-                    world.audit.onAcknowledged(host, reign, message, waitsForCopy ? 1 : siteCount);
+                    final boolean isAlone = reign.beginsDrill && (followsSet || batches != null);
+                    world.audit.onAcknowledged(host, reign, message, isAlone ? 0 : waitsForCopy ? 1 : siteCount);
                     auditSet(message, followsSet || siteCount > 0);
                 }
             }
@@ -297,7 +298,8 @@ final class WriterProgram extends Program implements WriterListener {
         final boolean hasOwnSites = request.first >= writer.recovered.number() && !writer.isStopped();
         for (Message message = last; message != null && message.number >= request.first; message = message.previous) {
             if (message.number < request.end && isChecked(message, false)) {
-                world.audit.onAcknowledged(host, reign, message, needsWatermark && hasOwnSites ? siteCount : 0);
+                world.audit.onAcknowledged(
+                        host, reign, message, needsWatermark && hasOwnSites && !reign.beginsDrill ? siteCount : 0);
                 if (needsWatermark) {
                     world.audit.checkSiteCount(host, message);
                     auditSet(message, hasOwnSites);

@@ -60,19 +60,30 @@ public final class LinkPromoteCommand extends StorageCommand {
                             + " that has lost its peer can do that too. It does not overrule --min-in-sync while the arbiter works.")
     private boolean isAlone;
 
+    @Option(
+            names = "--drill",
+            description =
+                    "Rehearse a failover: make this copy the original of another stream, which the other sites ignore. It needs a new directory afterwards.")
+    private boolean isDrill;
+
     @Override
     protected int run() throws IOException {
+        if (isDrill && isForced) {
+            throw new ParameterException(
+                    spec().commandLine(),
+                    "--drill: only rehearses a failover, and --force makes a real one. Give one of them");
+        }
         if (isAlone && !isForced) {
             throw new ParameterException(
                     spec().commandLine(), "--alone: gives up the copy of new records, so it needs --force");
         }
         Signals.defer();
+        final Request request = isDrill ? new Request.Drill() : new Request.Promote(isForced, isAlone, true);
         final List<Path> journals = JournalSearch.journalsAt(directory);
         final Map<Path, Promotion> promotions = new LinkedHashMap<>();
         try {
             for (final Path journal : journals) {
-                promotions.put(
-                        journal, new Promotion(journal, new Request.Promote(isForced, isAlone, true), Caller.SYSTEM));
+                promotions.put(journal, new Promotion(journal, request, Caller.SYSTEM));
             }
             final Map<Path, Answer.Promoted> results = await(promotions);
             results.values().stream()
@@ -130,7 +141,8 @@ public final class LinkPromoteCommand extends StorageCommand {
     private void print(final Path journal, final Answer.Promoted result) {
         final String name = LinkProtocol.streamName(journal);
         final String prefix = journal.equals(directory) ? "" : name + ": ";
-        final boolean wasForced = result.isChanged() && result.epoch().cause() == StreamEpoch.Cause.TAKE_OVER;
+        final boolean wasForced =
+                !isDrill && result.isChanged() && result.epoch().cause() == StreamEpoch.Cause.TAKE_OVER;
         if (wasForced) {
             console()
                     .error("warning: " + prefix
@@ -152,7 +164,7 @@ public final class LinkPromoteCommand extends StorageCommand {
                                                 result.isChanged()),
                                         new Risks(wasForced, isAlone, result.missing(), result.warnings()))
                                 : prefix + "this site " + (result.isChanged() ? "is now" : "is already")
-                                        + " the original, in epoch "
+                                        + " the original" + (isDrill ? " of a drill" : "") + ", in epoch "
                                         + result.epoch().text());
     }
 }
