@@ -35,9 +35,12 @@ final class Resumption {
                 && !control.header().streamId().equals(stream.createdId)
                 && !FrameJournal.hasWriter(stream.directory);
         control.awaitsPeers(isAsking);
-    }
+ if (isAsking) {
+ stream.ask(); // the last report of a peer can be older than its last frames
+ }
+ }
 
-    boolean isAsking() {
+ boolean isAsking() {
         return isAsking;
     }
 
@@ -58,10 +61,17 @@ final class Resumption {
         final boolean isAnswerDue = nowNs - startNs < PATIENCE_NS
                 && !Watermark.isAlone(state)
                 && stream.site.links.stream()
-                        .anyMatch(link ->
-                                stream.reportOf(link) == null && link.sink().failure() == null);
+                        .anyMatch(this::canAnswer);
         isAsking = state.role().leads() && (lacksFrames || isAnswerDue);
         control.awaitsPeers(isAsking);
+    }
+
+    /** A peer that this site may not read sends a report without its name. */
+    private boolean canAnswer(final Link link) {
+        final Report report = stream.reportOf(link);
+        return report == null
+                ? link.sink().failure() == null
+                : !report.site().isEmpty() && !stream.hasAnswered(link.sink().reports());
     }
 
     private boolean hasFurtherFrames(final Heard heard, final SiteState state) {

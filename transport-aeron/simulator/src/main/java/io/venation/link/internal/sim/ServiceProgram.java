@@ -104,7 +104,7 @@ final class ServiceProgram extends Program {
         if (hasAwaited && !mount.isKilled()) {
             control()
                     .filter(JournalControl::invitesWriters)
-                    .ifPresent(own -> world.siteAudit.onResumed(this, own.durable()));
+                    .ifPresent(own -> world.siteAudit.onResumed(this, Math.max(own.durable(), own.expectedEnd())));
         }
         return all;
     }

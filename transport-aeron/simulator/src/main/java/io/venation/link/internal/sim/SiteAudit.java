@@ -124,9 +124,8 @@ final class SiteAudit {
         }
     }
 
-    /** Checks that an original which invites clients after its start has the frames of each copy that has answered. */
-    void onResumed(final ServiceProgram service, final long durable) {
-        final Host host = service.host;
+    /** Checks that an original which invites clients after its start has, or waits for, the frames of each copy that has answered. */
+    void onResumed(final ServiceProgram service, final long end) { final Host host = service.host;
         for (final MemoryChannel channel : service.channels) {
             final Holdings other = channel.peerHost.holdings;
             if (channel.hasReport()
@@ -137,8 +136,8 @@ final class SiteAudit {
                     && !other.isDamaged
                     && !hasTwinMessage(channel.peerHost)
                     && other.state.role().isCopy()
-                    && other.frameEnd() > durable) {
-                world.fail(host + " invites clients at frame " + durable + ", but " + channel.peerHost
+                    && other.frameEnd() > end) {
+                world.fail(host + " invites clients at frame " + end + ", but " + channel.peerHost
                         + " has further frames");
             }
         }
