@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
+import io.venation.journal.Retention;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.StreamEpoch;
+import io.venation.link.Acknowledgement;
+import io.venation.link.LinkMessageWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,9 +33,8 @@ final class ResumptionTest extends Sites {
         }
     }
 
-    @Test
-    void shouldAppendAfterTheMessagesThatARestoredOriginalLacks() throws Exception {
-        final Log atB = start("b", "a").log("orders");
+    /** Leaves site a with the first of two messages. */
+    private void restoreA() throws IOException {
         appendAtA("one");
         final Path backup = Files.createDirectory(folder.resolve("backup"));
         try (Stream<Path> files = Files.list(orders("a"))) {
@@ -43,6 +45,22 @@ final class ResumptionTest extends Sites {
         appendAtA("two");
         Files.move(orders("a"), folder.resolve("lost"));
         Files.move(backup, orders("a"));
+    }
+
+    @Test
+    void shouldLetAWriterWaitForTheMessagesThatARestoredOriginalLacks() throws Exception {
+        start("b", "a").log("orders");
+        restoreA();
+        start("a", "b");
+        try (LinkMessageWriter writer = LinkMessageWriter.open(orders("a"), Acknowledgement.DEFAULT, Retention.ALL)) {
+            assertEquals(2, writer.writtenCount());
+        }
+    }
+
+    @Test
+    void shouldAppendAfterTheMessagesThatARestoredOriginalLacks() throws Exception {
+        final Log atB = start("b", "a").log("orders");
+        restoreA();
 
         assertEquals(2, start("a", "b").log("orders").append(bytes("three")).join());
         try (Cursor cursor = atB.read(Position.START)) {

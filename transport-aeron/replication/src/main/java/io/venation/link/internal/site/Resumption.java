@@ -35,12 +35,12 @@ final class Resumption {
                 && !control.header().streamId().equals(stream.createdId)
                 && !FrameJournal.hasWriter(stream.directory);
         control.awaitsPeers(isAsking);
- if (isAsking) {
- stream.ask(); // the last report of a peer can be older than its last frames
- }
- }
+        if (isAsking) {
+            stream.ask(); // the last report of a peer can be older than its last frames
+        }
+    }
 
- boolean isAsking() {
+    boolean isAsking() {
         return isAsking;
     }
 
@@ -60,8 +60,7 @@ final class Resumption {
         }
         final boolean isAnswerDue = nowNs - startNs < PATIENCE_NS
                 && !Watermark.isAlone(state)
-                && stream.site.links.stream()
-                        .anyMatch(this::canAnswer);
+                && stream.site.links.stream().anyMatch(this::canAnswer);
         isAsking = state.role().leads() && (lacksFrames || isAnswerDue);
         control.awaitsPeers(isAsking);
     }

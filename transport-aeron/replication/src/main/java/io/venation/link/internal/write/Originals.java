@@ -18,11 +18,18 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.EpochClock;
 
 /** Opens the journal of an original for its writer. */
 public final class Originals {
+    /** A site asks its peers for 3 s. It can take longer to fetch their frames, and the error then names those. */
+    private static final long SITE_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
     private Originals() {}
 
     /** Returns whether an acknowledgement needs only the in-sync set, and no fixed number of sites. */
@@ -56,6 +63,7 @@ public final class Originals {
     public static FrameJournal open(
             final Path directory, final FrameKernels kernels, final EpochClock clock, final StreamContent content)
             throws IOException {
+        awaitSite(directory);
         final FrameJournal journal = open(directory, kernels, clock);
         try {
             if (content == StreamContent.BYTES
@@ -74,6 +82,19 @@ public final class Originals {
         } catch (final IOException | RuntimeException e) {
             CloseHelper.quietClose(journal);
             throw e;
+        }
+    }
+
+    /** Waits while a site that has just started asks its peers, because they can have further frames. */
+    private static void awaitSite(final Path directory) throws IOException {
+        if (!FrameJournal.hasWriter(directory.resolve(Refusals.SERVICE)) || !JournalDirectory.hasJournal(directory)) {
+            return;
+        }
+        try (JournalControl control = JournalControl.openAsItIs(directory)) {
+            final long startNs = System.nanoTime();
+            while (control.awaitsPeers() && System.nanoTime() - startNs < SITE_NS) {
+                LockSupport.parkNanos(PAUSE_NS);
+            }
         }
     }
 

@@ -125,7 +125,8 @@ final class SiteAudit {
     }
 
     /** Checks that an original which invites clients after its start has, or waits for, the frames of each copy that has answered. */
-    void onResumed(final ServiceProgram service, final long end) { final Host host = service.host;
+    void onResumed(final ServiceProgram service, final long end) {
+        final Host host = service.host;
         for (final MemoryChannel channel : service.channels) {
             final Holdings other = channel.peerHost.holdings;
             if (channel.hasReport()

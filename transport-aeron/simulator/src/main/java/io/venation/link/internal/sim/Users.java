@@ -126,8 +126,7 @@ final class Users {
         if ((lastWriter == null || lastWriter.isEnded())
                 && original.holdings.reign != null
                 && !original.isLocked()
-                && (world.arbiter == null || original.holdings.state.invitesWriters())
-                && original.running(ServiceProgram.class).stream().noneMatch(ServiceProgram::awaitsPeers)) {
+                && (world.arbiter == null || original.holdings.state.invitesWriters())) {
             final int siteCount = world.isChain && !world.hasService
                     ? 1
                     : world.peers(original).size();

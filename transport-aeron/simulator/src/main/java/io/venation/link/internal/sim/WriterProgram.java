@@ -80,6 +80,9 @@ final class WriterProgram extends Program implements WriterListener {
 
     @Override
     void open() throws IOException {
+        if (host.running(ServiceProgram.class).stream().anyMatch(ServiceProgram::awaitsPeers)) {
+            throw new IOException("it would wait for its site"); // in real time
+        }
         world.roles.observe(host);
         if (host.holdings.isOriginal()) { // a writer that fails to start can still lower the watermark's requirement
             host.holdings.reign.leastSiteCount = Math.min(host.holdings.reign.leastSiteCount, siteCount);
