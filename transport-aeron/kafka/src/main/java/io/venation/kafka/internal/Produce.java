@@ -33,6 +33,9 @@ final class Produce {
     /** Bounds the memory of a reply. */
     private static final int RECORD_ERROR_LIMIT = 100;
 
+    /** Longer than a start or a new stream waits for a silent site. */
+    private static final long START_NS = TimeUnit.SECONDS.toNanos(5);
+
     private static final short ALL = -1;
     private static final int TIMEOUT_LIMIT_MS = 300_000;
 
@@ -65,8 +68,9 @@ final class Produce {
             final Client client,
             final MemoryBudget.Lease memory) {
         final short acks = request.acks();
-        final long deadlineNs =
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.clamp(request.timeoutMs(), 0, TIMEOUT_LIMIT_MS));
+        final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(Math.clamp(request.timeoutMs(), 0, TIMEOUT_LIMIT_MS));
+        final long nowNs = System.nanoTime();
+        final long deadlineNs = nowNs + timeoutNs;
         final ProduceResponseData response = new ProduceResponseData();
         final List<Appended> appended = new ArrayList<>();
         boolean isLast = false;
@@ -88,6 +92,14 @@ final class Produce {
                     requireOptions(request);
                     final Topic topic = topics.find(data.name(), partition.index(), client.mayWrite(data.name()));
                     answer.setLogStartOffset(topic.readers.lastKnownFirst());
+                    if (topic.writers
+                            .isStarting()) { // a refusal would end the connection, and some clients then give up
+                        Topic.await(
+                                List.of(topic),
+                                own -> !own.writers.isStarting(),
+                                nowNs + Math.min(timeoutNs, START_NS),
+                                client);
+                    }
                     final TopicWriter writer = topic.writers.require(acks == ALL);
                     if (acks == ALL) {
                         requireSafeCount(topic);

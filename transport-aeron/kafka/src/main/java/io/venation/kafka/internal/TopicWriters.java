@@ -55,6 +55,16 @@ final class TopicWriters implements AutoCloseable {
         return writer != null;
     }
 
+    /** Returns whether this original can take records soon: it asks its peers after a start, or waits for the answer of a working arbiter. */
+    boolean isStarting() {
+        final SiteState state = topic.control.state();
+        return state.isWritable()
+                && !state.isDeleted()
+                && (topic.control.awaitsPeers()
+                        || (!state.invitesWriters()
+                                && state.members.health().problem().isEmpty()));
+    }
+
     /** Returns the writer, or throws the error for the client. */
     TopicWriter require(final boolean waitsForAll) {
         final SiteState state = topic.control.state();

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.SmallDisk;
 import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
 import io.venation.journal.internal.FrameLocation;
 import io.venation.link.Acknowledgement;
 import java.io.IOException;
@@ -31,6 +32,20 @@ import org.junit.jupiter.api.Test;
 
 /** Repeats and reorders the batches of idempotent producers. {@code sim link} adds kills, failovers and damage. */
 final class ProducersTest extends SingleSite {
+    @Test
+    void shouldLetAWriteWaitWhileTheOriginalStarts() throws Exception {
+        try (JournalControl control = JournalControl.open(broker.directory);
+                Wire patient = broker.connect();
+                Wire hurried = broker.connect()) {
+            control.awaitsPeers(true);
+            patient.send(Wire.produceRequest(1, Wire.plain("waits")), 9);
+            hurried.send(Wire.produceRequest(1, Wire.plain("refused")).setTimeoutMs(50), 9);
+            assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, hurried.produced());
+            control.awaitsPeers(false);
+            assertEquals(0L, patient.produced());
+        }
+    }
+
     @Test
     void shouldAnswerARepeatWithItsFirstOffset() throws Exception {
         try (Wire wire = broker.connect()) {

@@ -62,7 +62,8 @@ final class KafkaCommandTest {
                 "run --compress zstd | needs --kafka",
                 "run --kafka 127.0.0.1:9092 --acknowledge written | must be durable, in-sync or replicated=K",
                 "run --kafka 127.0.0.1:9092 --kafka-key key.pem | needs --kafka-cert",
-                "promote --alone | needs --force"
+                "promote --alone | needs --force",
+                "promote --drill --force | Give one of them"
             })
     void shouldRefuseUnsafeOptions(final String command, final String problem) {
         final CommandRun run = new JournalCommands(folder.resolve("orders")).run(command, "");
