@@ -13,6 +13,7 @@ import io.venation.file.internal.Failures;
 import io.venation.hashing.Kernels;
 import io.venation.internal.MissingFlagsException;
 import io.venation.nativehash.internal.ProcessDirectory;
+import io.venation.store.internal.SystemError;
 import io.venation.tuning.Profile;
 import io.venation.tuning.internal.KnownProperties;
 import java.io.IOException;
@@ -296,8 +297,10 @@ public final class VenationMain extends CommandGroup {
             case MissingFlagsException failure -> failure.getMessage();
             case UncheckedIOException unchecked -> describe(unchecked.getCause());
             case ExecutionException task when task.getCause() != null -> describe(task.getCause());
-            case FileSystemException failure -> failure.getFile() + ": " + Failures.reason(failure);
-            case IOException failure when failure.getMessage() != null -> failure.getMessage();
+            case FileSystemException failure ->
+                failure.getFile() + ": " + Failures.reason(failure) + SystemError.remedy(failure);
+            case IOException failure
+            when failure.getMessage() != null -> failure.getMessage() + SystemError.remedy(failure);
             case OutOfMemoryError error -> "out of memory: " + error.getMessage();
             case Throwable _ when Signals.isRequested() -> "interrupted"; // parts of the JVM are gone
             case InternalError _ ->

@@ -10,6 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * the C library's translated text. So this class gets the text for the number from the same library. Any thread.
  */
 public enum SystemError {
+    /** {@code EIO}. */
+    IO(5, "Input/output error"),
     /** {@code ENOSPC}. */
     NO_SPACE(28, "No space left on device"),
     /** {@code EROFS}. */
@@ -33,6 +35,14 @@ public enum SystemError {
     /** Returns whether an operation has failed because the disk or the user's quota is full. */
     public static boolean isDiskFull(final IOException failure) {
         return NO_SPACE.isCauseOf(failure) || NO_QUOTA.isCauseOf(failure);
+    }
+
+    /** Returns what the operator can do about a failure of the disk, after a full stop. For other errors, it returns an empty text. */
+    public static String remedy(final IOException failure) {
+        if (READ_ONLY.isCauseOf(failure)) {
+            return ". Mount the file system for writing. If it has become read-only by itself, check the disk first";
+        }
+        return IO.isCauseOf(failure) ? ". Check the disk and the log of the kernel" : "";
     }
 
     /** Returns whether an exception of a channel, a stream or a file system reports this error. */

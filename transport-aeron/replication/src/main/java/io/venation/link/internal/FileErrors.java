@@ -2,6 +2,8 @@ package io.venation.link.internal;
 
 import io.venation.file.internal.target.FileCommitter;
 import io.venation.store.StoreException;
+import io.venation.store.internal.SystemError;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ public final class FileErrors {
             case final StoreException e -> e.getMessage();
             case final AccessDeniedException e ->
                 e.getFile() + ": Permission denied. Give it to the user of this service, with chown";
+            case IOException e -> directory + ": " + FileCommitter.reason(e) + SystemError.remedy(e);
             default -> directory + ": " + FileCommitter.reason(error);
         };
     }

@@ -144,7 +144,7 @@ public class StoreDiskTest {
             assertReadable(store, root, file);
             final CommandRun refused = CommandRun.of("store", "put", file.toString(), "--store", store.toString());
             assertEquals(1, refused.exitCode());
-            assertTrue(refused.err().contains("Read-only file system"), refused.err());
+            assertTrue(refused.err().contains("Read-only file system. Mount the file system"), refused.err());
         } finally {
             SmallDisk.unmount(disk);
         }
