@@ -99,7 +99,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "A rewind has moved messages of {{ $labels.instance }} into a tail. Read it, and delete it. `venation link status` names it."
+          summary: "A rewind or a restart has moved messages of {{ $labels.instance }} into a separate journal. Read it, and delete it. `venation link status` names it."
       - alert: VenationLinkSitesDisagree
         expr: venation_link_peer_alert == 1
         for: 1m

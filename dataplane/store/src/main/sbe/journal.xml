@@ -25,7 +25,7 @@
     </enum>
   </types>
 
-  <sbe:message name="SegmentHeader" id="1" blockLength="96" description="start of the first page of each file; zeroes fill the page. Also in the files gap-* (JournalGap)">
+  <sbe:message name="SegmentHeader" id="1" blockLength="96" description="start of the first page of each file; zeroes fill the page">
     <field name="magic" id="1" type="JournalMagic"/>
     <field name="version" id="2" type="uint16" description="format of the segment, 1 to 3. The control file has 4"/>
     <field name="suite" id="3" type="uint8" description="as in the receipts"/>

@@ -8,7 +8,6 @@ import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.JournalFork;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.JournalLock;
 import io.venation.journal.internal.JournalSegment;
 import io.venation.journal.internal.Lineage;
@@ -95,7 +94,7 @@ public final class FrameJournal implements AutoCloseable {
 
     private JournalControl control;
     private OpenSegments segments;
-    /** Whether a rewind or a declaration has failed halfway. Only the next writer can then append. */
+    /** Whether a rewind, a restart or a declaration has failed halfway. Only the next writer can then append. */
     private boolean needsRecovery;
 
     private volatile boolean isClosed;
@@ -221,7 +220,7 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     /**
-     * Opens a journal and recovers it. Removes incomplete frames at its end, and finishes an interrupted {@link #rewind}.
+     * Opens a journal and recovers it. Removes incomplete frames at its end, and finishes an interrupted {@link #rewind} or {@link #restart}.
      *
      * @param directory of the journal.
      * @param kernels   of the appending thread.
@@ -275,7 +274,10 @@ public final class FrameJournal implements AutoCloseable {
         if (purpose == Purpose.WRITE && !control.state().isWritable()) {
             throw Refusals.notWritable(directory, control.state());
         }
+        final JournalRestart restart = new JournalRestart(directory, control, kernels, files);
+        restart.settle();
         new JournalRewind(directory, control, kernels, files).settle();
+        restart.migrate();
         final JournalEnd found = JournalEnd.find(directory, control, kernels);
         publishSegments(found);
         final JournalEnd end =
@@ -396,6 +398,7 @@ public final class FrameJournal implements AutoCloseable {
                 && (!end.lacksFrames() || end.known().equals(state.end))
                 && control.hints.stateCommit() == state.commit
                 && state.refillEnd == 0
+                && JournalRestart.isSettled(directory)
                 && !SegmentDraft.isSubmitted(directory, control.generation())
                 && !Files.exists(SavedTail.pendingPath(directory, control.generation()));
     }
@@ -415,7 +418,7 @@ public final class FrameJournal implements AutoCloseable {
                             + " is damaged or missing. Keep this directory, and copy the stream into a new directory");
         }
         Segments.deletePending(directory, control.file);
-        JournalGap.delete(directory, next, Long.MAX_VALUE); // a killed process has not continued after the gap
+
         if (next < control.first()) {
             control.keeper.update(state -> state.first = next, files);
         }
@@ -501,14 +504,22 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     private JournalFork rewind(final long fork, final Lineage lineage, final long refillEnd) throws IOException {
+        return change(() -> new JournalRewind(directory, control, kernels, files).commit(fork, lineage, refillEnd));
+    }
+
+    @FunctionalInterface
+    private interface Commit<T> {
+        T run() throws IOException;
+    }
+
+    /** Closes the segments, commits a change in the state, and lets a recovery finish or undo it. */
+    private <T> T change(final Commit<T> commit) throws IOException {
         synchronized (changeLock) {
             requireUsable();
             segments.finish();
-            needsRecovery = true;
             try {
-                return new JournalRewind(directory, control, kernels, files).commit(fork, lineage, refillEnd);
+                return commit.run();
             } finally {
-                needsRecovery = false;
                 try {
                     recover(Purpose.COPY);
                 } catch (final IOException | RuntimeException e) {
@@ -571,29 +582,24 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     /**
-     * Continues with a later frame, and records that the frames between are not in the journal ({@link JournalGap}). The
-     * appending thread calls this method.
+     * Begins anew at a later frame, and moves all present frames into a journal of their own. No thread may append meanwhile.
      *
      * @param sequence  of the next frame, a multiple of the segment's length.
      * @param chainHead head of the receipt chain before it.
-     * @throws IOException if the disk fails.
+     * @return the directory of that journal, or null if there were no frames.
+     * @throws IOException if the disk fails or is full. The journal is then either unchanged or restarted.
      */
-    public void restart(final long sequence, final Digest chainHead) throws IOException {
-        if (sequence % segmentFrames() != 0) {
-            throw new IllegalArgumentException("sequence=" + sequence + ": must be a multiple of " + segmentFrames());
+    public Path restart(final long sequence, final Digest chainHead) throws IOException {
+        if (sequence % segmentFrames() != 0 || sequence <= next()) {
+            throw new IllegalArgumentException(
+                    "sequence=" + sequence + ": must be a multiple of " + segmentFrames() + " above " + next());
         }
-        synchronized (changeLock) {
-            requireUsable();
-            segments.finish();
-            final boolean isEmpty = next() == control.first();
-            JournalGap.write(
-                    directory, next(), control.header().at(sequence, chainHead()), control.file.format(), files);
-            position(new ChainPosition(sequence, chainHead));
-            if (isEmpty) {
-                control.keeper.update(state -> state.first = sequence, files);
-            }
-            beginSegment(); // its header keeps the chain head
-        }
+        final Path saved = SavedTail.freePathBefore(directory, sequence);
+        change(() -> {
+            new JournalRestart(directory, control, kernels, files).commit(new ChainPosition(sequence, chainHead));
+            return null;
+        });
+        return Files.exists(saved) ? saved : null;
     }
 
     private void position(final ChainPosition end) {

@@ -3,7 +3,6 @@ package io.venation.journal;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.JournalFork;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.SegmentHeader;
@@ -71,13 +70,8 @@ final class JournalEpochs {
         final Digest head;
         try (JournalReader reader = new JournalReader(directory, control, kernels)) {
             final Digest known = reader.chainHead(first);
-            final JournalGap before = JournalGap.list(directory).stream()
-                    .filter(gap -> gap.end() == first)
-                    .findAny()
-                    .orElse(null);
-            head = Objects.requireNonNullElse(
-                    known, before == null || before.chainHead() == null ? SegmentHeader.NO_HEAD : before.chainHead());
-            if (known == null && (first == control.first() || before != null)) {
+            head = Objects.requireNonNullElse(known, SegmentHeader.NO_HEAD);
+            if (known == null && first == control.first()) {
                 beginChain(first, head);
             }
         }
@@ -87,7 +81,7 @@ final class JournalEpochs {
         return control.state().lineage.with(epoch);
     }
 
-    /** Replaces the lost header of a segment that follows no frame. Unless a gap has recorded its chain head, a new chain begins. */
+    /** Replaces the lost header of a segment that follows no frame. A new chain begins there. */
     private void beginChain(final long first, final Digest head) throws IOException {
         final Path path = SegmentFiles.path(directory, first);
         try (FileChannel file = StoreFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -131,16 +125,14 @@ final class JournalEpochs {
         }
     }
 
-    /** A copy can begin or restart after frame 0. Until it has a frame there, no writer knows the number of the next message. */
-    private void requireLastFrame() throws IOException {
+    /** A copy can begin after frame 0. Until it has a frame there, no writer knows the number of the next message. */
+    private void requireLastFrame() throws StoreException {
         final long next = control.written();
-        try (JournalReader reader = new JournalReader(directory, control, kernels)) {
-            if (next > 0 && (next == control.first() || reader.isInGap(next - 1))) {
-                throw new StoreException(
-                        directory,
-                        "has no frame before frame " + next
-                                + ", so the number of the next message is unknown. Let it copy a frame first, or promote another site");
-            }
+        if (next > 0 && next == control.first()) {
+            throw new StoreException(
+                    directory,
+                    "has no frame before frame " + next
+                            + ", so the number of the next message is unknown. Let it copy a frame first, or promote another site");
         }
     }
 }

@@ -3,7 +3,6 @@ package io.venation.journal;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.ChainPosition;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.JournalSegment;
 import io.venation.journal.internal.JournalView;
 import io.venation.journal.internal.LazyMemory;
@@ -184,39 +183,11 @@ public final class JournalReader implements AutoCloseable {
      * Returns whether the journal has the file of a segment.
      *
      * @param firstSequence of the segment.
-     * @return false if the segment was left out, deleted or lost.
+     * @return false if the segment was deleted or lost.
      */
     public boolean hasSegment(final long firstSequence) {
         return Files.exists(SegmentFiles.pendingPath(directory, firstSequence))
                 || Files.exists(SegmentFiles.path(directory, firstSequence));
-    }
-
-    /**
-     * Finds the next frames that the journal has never received.
-     *
-     * @param sequence of a frame.
-     * @return the gap that contains the frame, or else the first one after it; null if there is none.
-     * @throws IOException if the disk fails.
-     */
-    public JournalGap nextGap(final long sequence) throws IOException {
-        for (final JournalGap gap : JournalGap.list(directory)) {
-            if (gap.end() > sequence) {
-                return gap;
-            }
-        }
-        return null;
-    }
-
-    /**
-     * Returns whether the journal has never received a frame.
-     *
-     * @param sequence of the frame.
-     * @return true if it is in a gap; false if it is kept, deleted or damaged.
-     * @throws IOException if the disk fails.
-     */
-    public boolean isInGap(final long sequence) throws IOException {
-        final JournalGap gap = nextGap(sequence);
-        return gap != null && gap.contains(sequence);
     }
 
     /**
@@ -226,21 +197,12 @@ public final class JournalReader implements AutoCloseable {
      */
     public boolean lacksLastFrame() throws IOException {
         final long last = control.durable() - 1;
-        return last >= control.first() && read(last, last + 1) != 1 && !isInGap(last);
+        return last >= control.first() && read(last, last + 1) != 1;
     }
 
-    /**
-     * Returns the end of the durable frames in a segment.
-     *
-     * @param sequence of a frame of the segment.
-     * @return the sequence after the last frame.
-     * @throws IOException if the disk fails.
-     */
-    public long segmentEnd(final long sequence) throws IOException {
-        final long first = header.segmentOf(sequence);
-        final long end = Math.min(first + header.segmentFrames(), control.durable());
-        final JournalGap gap = nextGap(first);
-        return gap == null ? end : Math.min(end, gap.first());
+    /** Returns the end of the durable frames in the segment of a frame. */
+    public long segmentEnd(final long sequence) {
+        return Math.min(header.segmentOf(sequence) + header.segmentFrames(), control.durable());
     }
 
     private boolean open(final long firstSequence) throws IOException {

@@ -4,7 +4,6 @@ import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.JournalFork;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.JournalSegment;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SavedTail;
@@ -186,7 +185,7 @@ final class JournalRewind {
         final long first = control.header().segmentOf(fork);
         SegmentFiles.delete(directory, SegmentFiles.PREFIX, first + 1, Long.MAX_VALUE);
         SegmentFiles.delete(directory, SegmentFiles.HEADS_PREFIX, first + 1, Long.MAX_VALUE);
-        JournalGap.delete(directory, fork, Long.MAX_VALUE);
+
         if (Files.exists(SegmentFiles.path(directory, first))) {
             try (JournalSegment segment = Segments.openToWrite(directory, control.file, first)) {
                 segment.truncate(fork);

@@ -1,7 +1,6 @@
 package io.venation.journal;
 
 import io.venation.journal.internal.Gauge;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.PaddedSegment;
 import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.SegmentFormat;
@@ -149,8 +148,10 @@ public record Retention(long bytes, long ageMs) {
             Files.deleteIfExists(path);
         }
         final long firstSegment = control.header().segmentOf(control.first()); // a saved tail starts inside it
-        SegmentFiles.delete(directory, SegmentFiles.HEADS_PREFIX, 0, firstSegment); // also those left by a kill
-        JournalGap.delete(directory, 0, control.first());
+        if (!control.hints.isRewinding()) { // a restart moves them
+            SegmentFiles.delete(directory, SegmentFiles.HEADS_PREFIX, 0, firstSegment); // also those left by a kill
+        }
+
         new RetentionHiding(directory, control).apply(timeMs, ageMs, start, log);
     }
 

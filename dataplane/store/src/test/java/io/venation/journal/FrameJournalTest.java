@@ -12,9 +12,7 @@ import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.internal.codec.journal.JournalControlEncoder;
 import io.venation.internal.codec.journal.PeerEntryEncoder;
 import io.venation.journal.internal.FrameLocation;
-import io.venation.journal.internal.JournalCheck;
 import io.venation.journal.internal.JournalDirectory;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.SegmentFiles;
@@ -286,19 +284,6 @@ class FrameJournalTest {
         }
     }
 
-    /** Another site can request this. */
-    @Test
-    void shouldNotContinueInsideALaterSegment() throws Exception {
-        try (FrameJournal journal = create()) {
-            frames.append(journal, 3);
-            assertThrows(
-                    IllegalArgumentException.class,
-                    () -> journal.restart(NumberedFrames.SEGMENT_FRAMES + 1, SegmentHeader.NO_HEAD));
-            assertEquals(5, frames.append(journal, 2));
-        }
-        frames.check(directory(), 0, 5);
-    }
-
     /** An attempt to copy another stream into the journal, for example by mistake, must not stop its writer. */
     @Test
     void shouldStayNoCopyUntilItReceivesFrames() throws Exception {
@@ -323,51 +308,6 @@ class FrameJournalTest {
             damage(SegmentFiles.path(directory(), 0), 40);
             damage(SegmentFiles.path(directory(), 8), 40);
             assertEquals(head, reader.chainHead(12));
-        }
-    }
-
-    /** Otherwise a reader would take the missing frames for damage. */
-    @Test
-    void shouldRecordFramesThatItHasNeverReceived() throws Exception {
-        final int segment = NumberedFrames.SEGMENT_FRAMES;
-        final Digest head;
-        try (FrameJournal journal = create()) {
-            frames.append(journal, segment + 3);
-            head = journal.chainHead();
-            journal.restart(3 * segment, new Digest(1, 2, 3, 4));
-        }
-        final JournalGap gap = new JournalGap(segment + 3, 3 * segment, head);
-        for (int run = 0; run < 2; run++) {
-            try (FrameJournal journal = open(false);
-                    JournalReader reader = new JournalReader(directory(), journal.control(), frames.kernels);
-                    JournalCheck check = new JournalCheck(directory(), journal.control(), frames.kernels)) {
-                assertEquals(3 * segment + run, journal.next());
-                frames.append(journal, 1);
-                assertEquals(List.of(gap), JournalGap.list(directory()));
-                assertFalse(reader.isInGap(gap.first() - 1));
-                assertTrue(reader.isInGap(gap.first()) && reader.isInGap(gap.end() - 1));
-                assertFalse(reader.isInGap(gap.end()));
-                assertEquals(JournalControl.NOT_DAMAGED, check.findDamage(segment));
-            }
-        }
-        try (FrameJournal journal = open(false)) {
-            journal.retain(new Retention(NumberedFrames.segmentLength(format), Long.MAX_VALUE), 0, _ -> {});
-        }
-        assertEquals(List.of(), JournalGap.list(directory()));
-        frames.check(directory(), 3 * segment, 3 * segment + 2);
-    }
-
-    /** The process was killed between the two steps. */
-    @Test
-    void shouldForgetAGapAfterWhichItHasNotContinued() throws Exception {
-        try (FrameJournal journal = create()) {
-            frames.append(journal, 3);
-            journal.restart(NumberedFrames.SEGMENT_FRAMES, new Digest(1, 2, 3, 4));
-        }
-        Files.delete(SegmentFiles.path(directory(), NumberedFrames.SEGMENT_FRAMES));
-        try (FrameJournal journal = open(true)) {
-            assertEquals(3, journal.next());
-            assertEquals(List.of(), JournalGap.list(directory()));
         }
     }
 

@@ -2,7 +2,6 @@ package io.venation.journal;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -355,22 +354,6 @@ final class JournalRepairTest {
         assertEquals(1, drafts().size());
         SegmentDraft.deleteAbandoned(damaged, System.currentTimeMillis() + TimeUnit.HOURS.toMillis(1));
         assertEquals(List.of(), drafts());
-    }
-
-    /** The receipt chain cannot prove frames that the journal has never received. */
-    @Test
-    void shouldRefuseFramesForAGap() throws Exception {
-        final long missing = (SEGMENT_COUNT + 1L) * NumberedFrames.SEGMENT_FRAMES;
-        try (FrameJournal journal = FrameJournal.open(damaged, frames.kernels, SystemEpochClock.INSTANCE, false);
-                JournalRepair repair = newRepair(journal.control())) {
-            final Digest head = journal.chainHead();
-            journal.restart(missing + NumberedFrames.SEGMENT_FRAMES, new Digest(1, 2, 3, 4));
-            frames.append(journal, 1);
-            journal.force();
-            assertEquals(JournalControl.NOT_DAMAGED, repair.check.findDamage(missing));
-            assertEquals(new JournalRepair.Refused(), repair.onFrame(missing, frames.seal(missing, 1, 77), head));
-            assertFalse(Files.exists(segment(SEGMENT_COUNT + 1)));
-        }
     }
 
     /** Otherwise two requests of a sink could let the source read all receipts of its journal. */

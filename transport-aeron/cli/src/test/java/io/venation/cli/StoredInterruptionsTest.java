@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -71,14 +72,23 @@ final class StoredInterruptionsTest {
 
     @Test
     void shouldKeepBothSidesOfTheGapAndFollow() throws Exception {
-        sites.assertRecordedStatus("restart/b/orders");
+        assertEquals(
+                orders(0, 1),
+                folder.run("link read ./restart/b/orders --from 0").out());
+        assertEquals(orders(12, 13), folder.output("link read ./restart/b/orders --from 12"));
         runBoth("restart");
 
         sites.replicate("restart/a/orders", "order 14");
 
         final CommandRun stopped = folder.run("link read ./restart/b/orders --from 0");
         assertEquals(1, stopped.exitCode(), stopped::toString);
-        assertEquals(orders(0, 1), stopped.out());
+        assertEquals("", stopped.out());
+        final String saved = "./restart/b/orders/before-0000000000000012";
+        assertEquals(orders(0, 1), folder.output("link read " + saved));
+        folder.output("link verify " + saved);
+        assertEquals(
+                List.of(Map.of("first", 2, "next", 12)),
+                sites.status("restart/b/orders").get("gaps"));
         assertEquals(orders(12, 14), folder.output("link read ./restart/b/orders --from 12"));
         folder.output("link verify ./restart/b/orders");
     }

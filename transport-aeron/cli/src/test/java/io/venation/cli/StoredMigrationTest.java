@@ -9,6 +9,8 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.internal.Fields;
+import io.venation.journal.internal.SavedTail;
+import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.state.StateFiles;
@@ -22,6 +24,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +38,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class StoredMigrationTest {
     private static final String DIRECTORY = "/orders";
     private static final int VERSION_OFFSET = 7;
+
+    /** The one recorded journal with a hole continues at this frame. */
+    private static final long HOLE_END = 12;
 
     private enum Fault {
         KILL,
@@ -127,19 +133,25 @@ final class StoredMigrationTest {
             assertEquals(2, disk.read(DIRECTORY + "/" + name)[VERSION_OFFSET], context);
         }
         assertFalse(disk.exists(DIRECTORY + "/history"), context);
+        assertEquals(
+                List.of(),
+                disk.files(DIRECTORY).stream()
+                        .filter(file -> file.matches(".*/(gap|restarting)-.*"))
+                        .toList(),
+                context);
         final long operationCount = disk.operationCount();
         migrate(disk.mount());
         assertEquals(operationCount, disk.operationCount(), "it migrates once, " + context);
     }
 
-    /** Returns the state without its lazy end, the positions of the journal and its peers, and the end of its valid frames. */
+    /** Returns the state without its lazy end, the positions of the journal and its peers, and its intact frames, also those before a restart. */
     private List<Object> read(final SimulatedDisk disk) throws IOException {
         final Path directory = disk.mount().path(DIRECTORY);
-        try (JournalControl control = JournalControl.open(directory);
-                JournalReader reader = new JournalReader(directory, control, kernels)) {
+        try (JournalControl control = JournalControl.open(directory)) {
             final SiteState state = SiteState.read(Fields.decoder(Fields.encode(control.state()::write)), 0);
             state.end = state.epoch().start();
             state.watermark = 0;
+            state.first = Math.max(state.first, SegmentFiles.list(directory, "gap-").length > 0 ? HOLE_END : 0);
             return List.of(
                     HexFormat.of().formatHex(Fields.encode(state::write)),
                     control.writtenPosition(),
@@ -147,7 +159,27 @@ final class StoredMigrationTest {
                     control.peers().stream()
                             .map(peer -> peer.name() + " " + peer.confirmed())
                             .toList(),
-                    reader.validEnd(control.first(), control.written()));
+                    intactFrames(directory, control));
         }
+    }
+
+    private Set<Long> intactFrames(final Path directory, final JournalControl control) throws IOException {
+        final Set<Long> intact = new TreeSet<>();
+        for (final Path place : List.of(
+                directory,
+                SegmentFiles.path(directory, "restarting-", HOLE_END),
+                SavedTail.list(directory).stream()
+                        .filter(SavedTail::isBeforeRestart)
+                        .findAny()
+                        .orElse(directory))) {
+            try (JournalReader reader = new JournalReader(place, control, kernels)) {
+                for (long sequence = 0; sequence < control.written(); sequence++) {
+                    if (reader.readIntact(sequence)) {
+                        intact.add(sequence);
+                    }
+                }
+            }
+        }
+        return intact;
     }
 }

@@ -4,7 +4,6 @@ import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.ConsumerPositions;
 import io.venation.journal.internal.Consumers;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.ReadPosition;
 import io.venation.journal.internal.StreamContent;
 import io.venation.link.internal.read.MessageSearch;
@@ -94,7 +93,7 @@ public record ConsumerStatus(String name, long next, long lagCount, long lagMs, 
         } else {
             lagMs = control.ageMs(directory, next, nowMs);
             isDeleted = next < control.first();
-            isKept = !isDeleted && JournalGap.list(directory).stream().noneMatch(gap -> gap.contains(next));
+            isKept = !isDeleted;
         }
         final String cause = isDeleted
                 ? "its next data is deleted"

@@ -242,7 +242,7 @@ public final class LinkMessageReader implements AutoCloseable {
     private int decodeFrame() throws IOException {
         final int available = fetch(); // first, because expiry must not hide a rewind
         if (available <= 0) {
-            return available;
+            return available == 0 && !takesAnyNumber && hasGivenUpAllFrames() ? NOT_KEPT : available;
         }
         if (isExpired()) {
             return NOT_KEPT;
@@ -270,6 +270,12 @@ public final class LinkMessageReader implements AutoCloseable {
             frames.checkEnd();
         }
         return 1;
+    }
+
+    /** Until its next frame arrives, such a journal cannot show that it still has any message that a reader waits for. */
+    private boolean hasGivenUpAllFrames() {
+        final long first = control().first();
+        return first > control().header().firstSequence() && first >= control().written();
     }
 
     private int fetch() throws IOException {

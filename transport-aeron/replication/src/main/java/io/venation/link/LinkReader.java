@@ -6,7 +6,6 @@ import io.venation.internal.CallGate;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.internal.Expiry;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.StreamContent;
 import io.venation.link.internal.read.CatchUp;
 import io.venation.link.internal.read.FrameCursor;
@@ -29,7 +28,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class LinkReader implements AutoCloseable {
     /**
-     * The next frame has expired, is no longer in the journal, or has never been there ({@link JournalGap}). Call {@link #skip()} to
+     * The next frame has expired, is no longer in the journal, or has never been there. Call {@link #skip()} to
      * continue with the next one.
      */
     public static final int NOT_KEPT = JournalReader.NOT_KEPT;

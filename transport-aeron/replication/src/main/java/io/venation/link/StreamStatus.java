@@ -37,7 +37,7 @@ import java.util.UUID;
  * @param missingFrames       at the end of the journal, which were durable here. Until a writer or sink has opened a truncated journal, it is 1.
  * @param scrubbedMs          end of the last complete scrub, in ms since 1970; 0 if there was none.
  * @param gaps                that {@code link gap} has recorded in the last 64 epochs.
- * @param tails               the journals with the messages that a rewind has removed, until the operator deletes them.
+ * @param tails               the journals with the messages that a rewind or a restart has removed, until the operator deletes them.
  * @param behind              what the source of a copy has announced, and this site lacks. Its time is an upper bound.
  * @param aheadMs             by how much the time of the last message is ahead of the clock, ≥ 0.
  * @param unreplicatedDeleted messages that the retention has deleted before a site had them.
@@ -164,10 +164,7 @@ public record StreamStatus(
             }
             final List<Path> tails = SavedTail.list(directory);
             if (state.refillEnd == 0) { // an unfinished gap still needs its tail
-                tails.forEach(
-                        tail -> warnings.add("a rewind has moved messages out of the stream, into the tail " + tail
-                                + ". Write again what you need, and then delete that directory. To see them: venation link read "
-                                + tail));
+                tails.forEach(tail -> warnings.add(tailWarning(tail)));
             }
             if (isDiskFull(directory)) {
                 warnings.add("the disk is full, so this site can store no further messages. Free space");
@@ -221,6 +218,15 @@ public record StreamStatus(
                     sites,
                     List.copyOf(warnings));
         }
+    }
+
+    private static String tailWarning(final Path tail) {
+        return (SavedTail.isBeforeRestart(tail)
+                        ? "a restart has moved the earlier messages to " + tail
+                                + ". Delete that directory when you no longer need them"
+                        : "a rewind has moved messages out of the stream, into the tail " + tail
+                                + ". Write again what you need, and then delete that directory")
+                + ". To see them: venation link read " + tail;
     }
 
     /** Asks no {@link java.nio.file.FileStore}, because each reads the table of mounts. */

@@ -324,7 +324,10 @@ public final class Site implements AutoCloseable {
             return this;
         }
 
-        /** Lets a copy continue after a gap if no peer has its next frames any more. Without this setting, it waits for the operator. */
+        /**
+         * Lets a copy begin anew if no peer has its next frames any more. It moves its messages to the journal {@code before-N} in the stream's
+         * directory. Without this setting, it waits for the operator.
+         */
         public Builder restart(final boolean value) {
             plan.restarts = value;
             return this;

@@ -328,14 +328,14 @@ final class FrameProofTest {
 
     /** A sink has left out frames that its source no longer had. */
     @Test
-    void shouldSignTheFramesBeforeAndAfterAGap() throws IOException {
+    void shouldSignTheFramesAfterARestart() throws IOException {
         write(journal, SEGMENT_FRAMES + 3);
         try (FrameJournal copy = FrameJournal.open(journal, kernels, SystemEpochClock.INSTANCE, true)) {
             copy.restart(3 * SEGMENT_FRAMES, SegmentHeader.NO_HEAD);
         }
         write(journal, 2);
         sign(journal, sink);
-        for (final int sequence : new int[] {0, SEGMENT_FRAMES + 2, 3 * SEGMENT_FRAMES + 1}) {
+        for (final int sequence : new int[] {3 * SEGMENT_FRAMES, 3 * SEGMENT_FRAMES + 1}) {
             assertEquals(List.of(sink.key().id()), nodes(prove(sequence)), "sequence=" + sequence);
         }
     }

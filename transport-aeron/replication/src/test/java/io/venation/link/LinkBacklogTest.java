@@ -2,10 +2,9 @@ package io.venation.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.SegmentFiles;
 import io.venation.link.internal.aeron.LinkAgent;
-import io.venation.link.internal.write.Originals;
 import io.venation.session.SessionContext;
 import io.venation.transfer.Turns;
 import java.io.IOException;
@@ -14,7 +13,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
 
 /** The clock of the sink stands still, unless a test advances it. */
@@ -42,11 +40,8 @@ class LinkBacklogTest extends LinkSites {
     @Test
     void shouldWriteAndForceThePartOfABacklogAfterADelay() throws Exception {
         LinkTest.create(folder.resolve("origin"), 21, kernels);
-        write("origin", texts("a", 21));
-        try (FrameJournal journal = Originals.open(folder.resolve("origin"), kernels, SystemEpochClock.INSTANCE)) {
-            journal.restart(420, journal.chainHead());
-        }
-        write("origin", texts("b", 1));
+        write("origin", texts("a", 421));
+        Files.delete(SegmentFiles.path(folder.resolve("origin"), 21));
         final Path copy = folder.resolve("copy");
         try (LinkAgent source = source("origin");
                 LinkAgent sink = sink()) {

@@ -208,8 +208,9 @@ final class LinkMessageReaderTest {
     @Test
     void shouldReportAGap() throws IOException {
         journal.append(2, 5, 40_000);
+        assertEquals(numbers(0, 1), readUntil(0, reader));
         journal.restart(80, 500);
-        assertEquals(numbers(0, 1), readUntil(LinkMessageReader.NOT_KEPT, reader));
+        assertEquals(List.of(), readUntil(LinkMessageReader.NOT_KEPT, reader));
         assertEquals(1, reader.skip());
         journal.batch(1, 2);
         assertEquals(numbers(500, 502), readUntil(0, reader));

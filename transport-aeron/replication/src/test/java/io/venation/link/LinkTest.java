@@ -20,8 +20,8 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.journal.internal.FrameLocation;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SavedTail;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.link.internal.aeron.LinkAgent;
 import io.venation.link.internal.write.Originals;
@@ -461,10 +461,8 @@ final class LinkTest {
             assertSame(origin, folder.resolve("new"));
             try (LinkReader reader = new LinkReader(copy, 0, kernels)) {
                 final List<Long> read = new ArrayList<>();
-                while (reader.poll((sequence, buffer, offset, length) -> read.add(sequence)) > 0) {
-                    // until the gap
-                }
-                assertEquals(10, read.size());
+                assertEquals(
+                        LinkReader.NOT_KEPT, reader.poll((sequence, buffer, offset, length) -> read.add(sequence)));
                 assertEquals(first, reader.skip());
                 while (reader.poll((sequence, buffer, offset, length) -> read.add(sequence)) > 0) {
                     // until the end
@@ -474,14 +472,16 @@ final class LinkTest {
         }
     }
 
-    /** A second copy is made from the first one, which has left out frames. Both record the gap. */
+    /** A second copy is made from the first one, which has restarted. So the second one must restart too. */
     @Test
     void shouldCopyACopyWithAGapOnRequest() throws Exception {
         write(10);
         final Path copy = folder.resolve("copy");
         try (LinkAgent source = source(origin, 0)) {
-            try (LinkAgent sink = sink("copy", false)) {
-                Turns.until(() -> hasAll(source, "copy"), source, sink);
+            for (final String name : List.of("copy", "second")) {
+                try (LinkAgent sink = sink(name, false)) {
+                    Turns.until(() -> hasAll(source, name), source, sink);
+                }
             }
             write(5 * SEGMENT_FRAMES);
             overtake(origin, TWO_SEGMENTS);
@@ -507,9 +507,9 @@ final class LinkTest {
                             JournalControl.NOT_DAMAGED, Halves.control(second).damaged());
                 }
             }
-            assertEquals(first, JournalGap.list(copy).getFirst().end());
+            assertEquals(List.of(new SavedTail.Skipped(10, first)), SavedTail.skipped(copy));
         }
-        assertEquals(JournalGap.list(copy), JournalGap.list(folder.resolve("second")));
+        assertEquals(SavedTail.skipped(copy), SavedTail.skipped(folder.resolve("second")));
         assertSame(copy, folder.resolve("second"));
         assertEquals(LinkReader.NOT_KEPT, read(copy, 0));
         try (JournalControl control = JournalControl.open(copy)) {

@@ -179,13 +179,27 @@ final class ReaderLimitsTest {
         try (MessageJournal journal = new MessageJournal(directory, true);
                 LinkConsumer consumer = LinkConsumer.open(directory, "billing")) {
             journal.restart(80, 500);
-            journal.keepLastSegment();
             assertTrue(assertThrows(StoreException.class, consumer::messages)
                     .getMessage()
                     .contains("has not received its first message"));
             assertThrows(StoreException.class, consumer::share);
             write(journal, 1);
             assertEquals(List.of(500L), readUntil(0, consumer.messages()));
+        }
+    }
+
+    @Test
+    void shouldReportARestartToAConsumerThatHasReadAllEarlierMessages() throws Exception {
+        try (MessageJournal journal = new MessageJournal(directory, true);
+                LinkConsumer consumer = LinkConsumer.open(directory, "billing")) {
+            write(journal, 3);
+            assertEquals(numbers(0, 3), readUntil(0, consumer.messages()));
+            consumer.commit();
+            journal.restart(80, 500);
+            assertEquals(List.of(), readUntil(LinkMessageReader.NOT_KEPT, consumer.messages()));
+            write(journal, 1);
+            assertEquals(List.of(), readUntil(LinkMessageReader.NOT_KEPT, consumer.messages()));
+            assertEquals(3, consumer.position());
         }
     }
 

@@ -38,7 +38,9 @@ public enum Metric {
     LINK_ARBITER_UP("arbiter", "1 if the site can use its arbiter, else 0."),
     LINK_FAILOVER_PAUSED("failover paused", "1 while the operator has paused automatic failover, else 0."),
     LINK_GAPS("recorded gaps", "Gaps that an operator has recorded in the last 64 epochs."),
-    LINK_TAILS("tails", "Directories with messages that a rewind has removed, until an operator deletes them."),
+    LINK_TAILS(
+            "tails",
+            "Directories with messages that a rewind or a restart has removed, until an operator deletes them."),
     LINK_CREDENTIAL_WARNINGS(
             "warnings about credentials",
             "Certificates that expire soon or have expired, and changed files of credentials that are invalid."),

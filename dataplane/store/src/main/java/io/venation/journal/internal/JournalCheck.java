@@ -35,13 +35,10 @@ public final class JournalCheck implements AutoCloseable {
      * @param stopsAtDamage whether to return null if damaged frames lie between the segment and that head.
      */
     ChainPosition after(final long first, final boolean stopsAtDamage) throws IOException {
-        final JournalGap gap = reader.nextGap(first);
+
         for (long end = first + control.header().segmentFrames();
                 ;
                 end += control.header().segmentFrames()) {
-            if (gap != null && gap.first() <= end) {
-                return gap.chainHead() == null ? null : new ChainPosition(gap.first(), gap.chainHead());
-            }
             if (end >= control.durable()) {
                 return control.file.get(control.hints.durable);
             }
@@ -73,7 +70,7 @@ public final class JournalCheck implements AutoCloseable {
     public synchronized long findDamage(final long first) throws IOException {
         reader.reopen();
         if (reader.segmentHeader(first) == null) {
-            return reader.isInGap(first) ? JournalControl.NOT_DAMAGED : first;
+            return first;
         }
         final long damaged = nextDamaged(first);
         return damaged == JournalControl.NOT_DAMAGED && !isChained(first) ? first : damaged;

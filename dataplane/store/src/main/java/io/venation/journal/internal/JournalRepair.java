@@ -200,7 +200,6 @@ public final class JournalRepair implements AutoCloseable {
         try {
             if (first < control.first()
                     || sequence >= control.durable()
-                    || reader.isInGap(sequence)
                     || (address != 0 && verifier.verify(address, SealedFrameLayout.LENGTH, 1, sequence, true) != 1)) {
                 leave();
                 return new Refused();
@@ -433,7 +432,6 @@ public final class JournalRepair implements AutoCloseable {
     private boolean lacksHeader(final long first) throws IOException {
         return first >= control.first()
                 && first < Math.min(otherEnd, control.durable())
-                && !reader.isInGap(first)
                 && reader.segmentHeader(first) == null;
     }
 

@@ -9,18 +9,20 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Copies the last frames of a journal, with their signatures, into a journal in a subdirectory. It copies damaged frames as they are. */
+/** Keeps the frames that a rewind or a restart has removed from a journal, with their signatures, as a journal in a subdirectory. */
 public final class SavedTail {
     private static final String PREFIX = "tail-";
-    private static final Pattern NAME = Pattern.compile(PREFIX + "\\d+");
+    private static final String BEFORE_PREFIX = "before-";
+    private static final Pattern NAME = Pattern.compile("(%s|%s)[-\\d]+".formatted(PREFIX, BEFORE_PREFIX));
 
     private SavedTail() {}
 
-    /** Returns the tails of a journal that the operator has not deleted yet, in the order of their names. */
+    /** Returns the saved journals that the operator has not deleted yet, in the order of their names. */
     public static List<Path> list(final Path directory) throws IOException {
         try (Stream<Path> paths = Files.list(directory)) {
             return paths.filter(
@@ -39,28 +41,76 @@ public final class SavedTail {
         return directory.resolve("rewinding-" + generation);
     }
 
-    /** Saves the frames from {@code first} on durably. The caller is the writer of the journal, and has forced it. */
+    /** Returns an unused name for the frames before the first one of a restarted journal. A journal can begin twice at one frame. */
+    public static Path freePathBefore(final Path directory, final long first) {
+        final Path plain = SegmentFiles.path(directory, BEFORE_PREFIX, first);
+        Path path = plain;
+        for (int count = 2; Files.exists(path, LinkOption.NOFOLLOW_LINKS); count++) {
+            path = plain.resolveSibling(plain.getFileName() + "-" + count);
+        }
+        return path;
+    }
+
+    /** Returns whether a restart has saved a journal, and not a rewind. */
+    public static boolean isBeforeRestart(final Path saved) {
+        return saved.getFileName().toString().startsWith(BEFORE_PREFIX);
+    }
+
+    /** Names frames that a restart has left out. */
+    public record Skipped(long first, long next) {}
+
+    /** Returns the frames between each journal that a restart has saved and the new beginning, in ascending order. */
+    public static List<Skipped> skipped(final Path directory) throws IOException {
+        final List<Skipped> all = new ArrayList<>();
+        for (final long next : SegmentFiles.list(directory, BEFORE_PREFIX)) {
+            final Path saved = SegmentFiles.path(directory, BEFORE_PREFIX, next);
+            if (StateFiles.exist(saved)) {
+                all.add(new Skipped(StateFiles.read(saved).end.sequence(), next));
+            }
+        }
+        return all;
+    }
+
+    /** Returns false only if a saved journal is known to be empty. */
+    public static boolean hasFrames(final Path saved) throws IOException {
+        final SiteState state = StateFiles.exist(saved) ? StateFiles.read(saved) : null;
+        return state == null ? SegmentFiles.list(saved).length > 0 : state.first < state.end.sequence();
+    }
+
+    /** Creates a durable journal for a range of frames, still without its segments. */
+    public static void create(
+            final Path directory,
+            final ControlFile control,
+            final long first,
+            final ChainPosition end,
+            final Path saved,
+            final StoreFiles files)
+            throws IOException {
+        JournalDirectory.prepare(saved, files);
+        final SiteState state = new SiteState(control.header, true); // no writer may continue it by mistake
+        state.commit = 1;
+        state.format = control.format();
+        state.first = first;
+        state.end = end;
+        StateFiles.write(saved, state, files);
+        files.forceDirectory(directory);
+    }
+
+    /** Copies the frames from {@code first} on durably, also damaged ones. The caller is the writer of the journal, and has forced it. */
     public static void save(
             final Path directory, final ControlFile control, final long first, final Path tail, final StoreFiles files)
             throws IOException {
-        JournalDirectory.prepare(tail, files);
+        create(directory, control, first, control.get(control.hints.durable), tail, files);
         final long firstSegment = control.header.segmentOf(first);
-        for (final String prefix : List.of(SegmentFiles.PREFIX, SegmentFiles.HEADS_PREFIX, JournalGap.PREFIX)) {
+        for (final String prefix : List.of(SegmentFiles.PREFIX, SegmentFiles.HEADS_PREFIX)) {
             for (final long number : SegmentFiles.list(directory, prefix)) {
                 if (number >= firstSegment) {
                     copy(SegmentFiles.path(directory, prefix, number), SegmentFiles.path(tail, prefix, number), files);
                 }
             }
         }
-        final SiteState state = new SiteState(control.header, true); // no writer may continue it by mistake
-        state.commit = 1;
-        state.format = control.format();
-        state.first = first;
-        state.end = control.get(control.hints.durable);
-        StateFiles.write(tail, state, files);
         ControlMap.allocate(tail);
         files.forceDirectory(tail);
-        files.forceDirectory(directory);
     }
 
     private static void copy(final Path from, final Path to, final StoreFiles files) throws IOException {
@@ -76,7 +126,7 @@ public final class SavedTail {
         }
     }
 
-    /** Deletes a tail whose frames are still in the journal. It need not exist. */
+    /** Deletes a saved journal that has no frames of its own. It need not exist. */
     public static void delete(final Path tail) throws IOException {
         if (Files.isDirectory(tail, LinkOption.NOFOLLOW_LINKS)) {
             try (Stream<Path> paths = Files.list(tail)) {

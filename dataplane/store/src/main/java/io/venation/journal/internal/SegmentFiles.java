@@ -26,7 +26,7 @@ public final class SegmentFiles {
         return path(directory, PENDING_PREFIX, firstSequence);
     }
 
-    static Path path(final Path directory, final String prefix, final long number) {
+    public static Path path(final Path directory, final String prefix, final long number) {
         return directory.resolve(prefix + String.format(Locale.ROOT, "%016d", number));
     }
 

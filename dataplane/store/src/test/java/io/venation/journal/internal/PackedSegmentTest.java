@@ -198,7 +198,7 @@ final class PackedSegmentTest {
     void shouldIgnoreAFlippedBitInAnUnusedEntry() throws IOException {
         try (FrameJournal journal = frames.open(folder, true);
                 JournalReader reader = new JournalReader(folder, journal.control(), frames.kernels)) {
-            journal.restart(16, new Digest(1, 2, 3, 4));
+
             flip(SegmentFiles.path(folder, 8), FrameEntry.offset(4), 0);
             assertEquals(JournalReader.NOT_KEPT, reader.read(12, 16));
         }

@@ -30,19 +30,21 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 
 /**
  * Converts the journals of releases up to 0.3.0. No other class knows their forms: a state of version 1 or none, the file {@code history},
- * and a control file with the role, the first frame and the format.
+ * a control file with the role, the first frame and the format, and the files {@code gap-N} of holes.
  *
  * <p>The conversion only reads, so it also serves a read-only file system and a full disk. The first write of the state stores its result,
  * and commits the migration. The old forms stay valid until then, so an interruption at any step leads to the same state. Segments and
- * positions do not change. One thread.
+ * positions do not change. The holder of the journal's lock restarts the journal after each {@linkplain #nextHole hole}. One thread.
  */
-final class Migration {
+public final class Migration {
     private static final String HISTORY = "history";
     private static final int HISTORY_LIMIT = 16 << 20;
+    private static final String HOLE_PREFIX = "gap-";
 
     // offsets in the old control file
     private static final int VERSION = 8;
@@ -83,6 +85,38 @@ final class Migration {
         if (Files.deleteIfExists(directory.resolve(HISTORY))) {
             StoreFiles.PLAIN.forceDirectory(directory);
         }
+    }
+
+    /**
+     * Names frames that a copy has left out, because its source no longer had them.
+     *
+     * @param chainHead before the first one, or null if its record is damaged.
+     */
+    public record Hole(long first, long end, Digest chainHead) {}
+
+    public static boolean hasHoles(final Path directory) throws IOException {
+        return SegmentFiles.list(directory, HOLE_PREFIX).length > 0;
+    }
+
+    /** Returns the first hole between a frame and the last segment, or null. Deletes the records of all holes outside that range. */
+    public static Hole nextHole(final Path directory, final long first) throws IOException {
+        Hole next = null;
+        for (final long start : SegmentFiles.list(directory, HOLE_PREFIX)) {
+            final Path path = SegmentFiles.path(directory, HOLE_PREFIX, start);
+            final SegmentHeader record = SegmentHeader.read(path);
+            final long later = LongStream.of(SegmentFiles.list(directory))
+                    .filter(segment -> segment > start)
+                    .findFirst()
+                    .orElse(-1);
+            final long end = record == null ? later : record.firstSequence();
+            if (later < end || end <= first) {
+                Files.delete(path);
+                StoreFiles.PLAIN.forceDirectory(directory);
+            } else if (next == null) {
+                next = new Hole(start, end, record == null ? null : record.chainHead());
+            }
+        }
+        return next;
     }
 
     private SiteState convert(final byte[] content, final long commit) throws IOException {

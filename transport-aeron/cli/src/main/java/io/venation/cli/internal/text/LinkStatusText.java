@@ -2,7 +2,7 @@ package io.venation.cli.internal.text;
 
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.JournalDirectory;
-import io.venation.journal.internal.JournalGap;
+import io.venation.journal.internal.SavedTail;
 import io.venation.journal.internal.StreamContent;
 import io.venation.link.ConsumerStatus;
 import io.venation.link.GapNote;
@@ -47,15 +47,6 @@ public final class LinkStatusText {
         return notes.subList(Math.max(0, notes.size() - NOTE_LIMIT), notes.size());
     }
 
-    /** Describes frames that a sink with {@code --restart} has left out. */
-    public static String gapText(final JournalGap gap) {
-        return String.format(
-                Locale.ROOT,
-                "frames %,d to %,d are missing: the source no longer had them",
-                gap.first(),
-                gap.end() - 1);
-    }
-
     /** Returns the fields of the {@link StatusJson} that are no metrics. While the directory has no journal, there is only its name. */
     public static Record details(final Path directory) {
         record Details(Path directory, @Json.Inline List<Record> journal) {}
@@ -86,8 +77,8 @@ public final class LinkStatusText {
                 control.first(),
                 position == null ? null : position.chainHead(),
                 control.refusedDatagrams(),
-                JournalGap.list(directory).stream()
-                        .map(gap -> new Range(gap.first(), gap.end()))
+                SavedTail.skipped(directory).stream()
+                        .map(gap -> new Range(gap.first(), gap.next()))
                         .toList());
     }
 

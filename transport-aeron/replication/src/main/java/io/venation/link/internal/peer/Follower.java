@@ -2,7 +2,6 @@ package io.venation.link.internal.peer;
 
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Alert;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.Watermark;
@@ -60,9 +59,6 @@ public final class Follower {
         final long awaited = Watermark.firstAwaited(control);
         if (first > awaited || awaited >= control.durable() || control.content() == StreamContent.BYTES) {
             return first <= awaited;
-        }
-        if (JournalGap.list(all.directory).stream().anyMatch(gap -> gap.end() == first)) {
-            return true; // no message continues across a gap
         }
         try (MessageSearch search = new MessageSearch(all.directory, control, all.env.kernels())) {
             return first <= search.startOf(search.endBefore(awaited).number());

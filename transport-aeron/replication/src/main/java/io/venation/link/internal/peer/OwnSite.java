@@ -2,7 +2,6 @@ package io.venation.link.internal.peer;
 
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Gauge;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.SiteRole;
 import io.venation.link.internal.Trust;
 import io.venation.link.internal.wire.FollowReply;
@@ -70,11 +69,8 @@ public final class OwnSite {
             control.update(state -> state.request = known.commit() == 0 ? state.request : null);
         }
         final long end = control.written();
-        long first =
+        final long first =
                 known.isBound() && known.facts().first() <= end ? known.facts().first() : control.first();
-        for (final JournalGap gap : JournalGap.list(directory)) { // a journal without an id has only these
-            first = gap.end() <= end ? Math.max(first, gap.end()) : first;
-        }
         store(
                 new SiteFacts(
                         known.isBound() ? known.facts().id() : ids.get(),

@@ -7,7 +7,6 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.JournalCheck;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.merkle.MerkleHasher;
 import io.venation.merkle.TreeHead;
@@ -213,7 +212,7 @@ public final class HeadSigner implements AutoCloseable {
             final TrustedNode peer = keys.trusted().find(node);
             final boolean hasSendersKey =
                     peer != null && peer.id().equals(head.node()); // false for a moment after a change of keys
-            // Retention counts only segments, so it would not limit the files of statements about a gap.
+            // Retention counts only segments, so it would not limit the files of statements about other ones.
             if (hasSendersKey && head.firstSequence() >= control.first() && reader.hasSegment(head.firstSequence())) {
                 final boolean isComplete = head.tree().size() == header.segmentFrames();
                 storeTasks.put(node, submit(() -> SignedHeads.keep(directory, head, isComplete)));
@@ -269,15 +268,7 @@ public final class HeadSigner implements AutoCloseable {
             return;
         }
         final long end = segment.firstSequence() + segment.segmentFrames();
-        final JournalGap gap = durable.sequence() > end ? reader.nextGap(segment.firstSequence()) : null;
-        if (gap != null && gap.first() < end) { // the segment has no more frames
-            if (gap.chainHead() == null || gap.first() == segment.firstSequence() + tree.end()) {
-                unsigned.remove(segment.firstSequence());
-                leave();
-            } else {
-                goal = new JournalControl.Position(gap.first(), gap.chainHead());
-            }
-        } else if (durable.sequence() > end) {
+        if (durable.sequence() > end) {
             final Digest head = chainHead(end);
             if (head == null) {
                 leave();
@@ -304,7 +295,7 @@ public final class HeadSigner implements AutoCloseable {
                     unsigned.add(foundEnd);
                 }
                 foundEnd += header.segmentFrames();
-            } else { // the sink has left out frames that the source no longer has
+            } else { // the segment is lost
                 final long next = header.segmentOf(reader.nextKept(foundEnd));
                 if (next == foundEnd) {
                     return;

@@ -5,7 +5,6 @@ import io.venation.hashing.FrameKernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.internal.GapMarker;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.ReadPosition;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SharedFile;
@@ -109,7 +108,7 @@ public final class FrameCursor implements AutoCloseable {
             return REWOUND;
         }
         if (count == JournalReader.NOT_KEPT && next >= control.first()) {
-            onMissing();
+            control.damaged(next);
         }
         final IOException problem = count == 0 ? control.endProblem() : null;
         if (problem != null) {
@@ -220,23 +219,13 @@ public final class FrameCursor implements AutoCloseable {
         return count;
     }
 
-    /** Reports a missing or truncated file, unless the journal has never received the frame. */
-    private void onMissing() throws IOException {
-        final JournalGap gap = journal.nextGap(next);
-        if (gap == null || !gap.contains(next)) {
-            control.damaged(next);
-        } else if (gap.first() == next && gap.chainHead() != null) {
-            requireLengths(gap.chainHead());
-        }
-    }
-
     private void requireLengths(final Digest recordedHead) throws StoreException {
         final byte[] bytes = new byte[ReceiptLayout.DIGEST_LENGTH];
         recordedHead.write(bytes, 0);
         requireLengths(bytes);
     }
 
-    /** Compares the receipts of the delivered frames with a recorded head. After a gap, the chain continues there. */
+    /** Compares the receipts of the delivered frames with a recorded head. After skipped frames, the chain continues there. */
     private void requireLengths(final byte[] recordedHead) throws StoreException {
         chain.head(head, 0);
         final boolean isContinuous = chain.length() == next;

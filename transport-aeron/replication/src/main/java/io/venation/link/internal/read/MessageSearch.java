@@ -112,7 +112,7 @@ public final class MessageSearch implements AutoCloseable {
 
     /** Returns whether a frame cannot be read, although the journal has had it and the retention has not deleted it. */
     public boolean isMissing(final long sequence) throws IOException {
-        return sequence >= control.first() && !journal.isInGap(sequence) && !journal.readIntact(sequence);
+        return sequence >= control.first() && !journal.readIntact(sequence);
     }
 
     /** Returns the first intact frame of a range, or its end. */
@@ -142,7 +142,7 @@ public final class MessageSearch implements AutoCloseable {
             return end;
         }
         final String problem = "the number of the next message is unknown, because the last frame, " + (next - 1);
-        if (next == control.first() || journal.isInGap(next - 1)) {
+        if (next == control.first()) {
             throw new StoreException(
                     directory,
                     problem

@@ -5,7 +5,6 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.JournalCheck;
-import io.venation.journal.internal.JournalGap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,11 +46,7 @@ public record Verification(long frameCount, List<Long> damaged) {
             if (control.endProblem() != null || control.expectedEnd() > control.durable()) {
                 damaged.add(control.durable());
             }
-            final long absentCount = JournalGap.list(directory).stream()
-                    .mapToLong(gap -> Math.max(0, gap.end() - Math.max(gap.first(), control.first())))
-                    .sum();
-            return new Verification(
-                    Math.max(end, control.expectedEnd()) - control.first() - absentCount, List.copyOf(damaged));
+            return new Verification(Math.max(end, control.expectedEnd()) - control.first(), List.copyOf(damaged));
         }
     }
 }

@@ -183,10 +183,9 @@ final class Failback {
         try (JournalReader reader =
                 new JournalReader(stream.directory, stream.journal().control(), kernels)) {
             final Digest own = answer.isKept() == BooleanType.T ? reader.chainHead(requested) : null;
-            final boolean isDamaged = own == null
-                    && answer.isKept() == BooleanType.T
-                    && !reader.isInGap(requested - 1)
-                    && relation() != Lineage.Relation.SAME;
+            final boolean isDamaged =
+                    own == null && answer.isKept() == BooleanType.T && relation() != Lineage.Relation.SAME;
+
             if (isDamaged) { // the source may lack the frames that a repair needs, so the rewind must remove the damage
                 high = requested;
             } else if (own == null || own.equals(LinkProtocol.digest(answer::getChainHead))) {

@@ -401,9 +401,11 @@ final class SinkLane extends Lane {
                     FailureCode.PROTOCOL_VIOLATION,
                     "the source continues at " + next + ", not at " + journal().next());
         }
-        stream.report("the frames from " + journal().next() + " to " + (next - 1)
-                + " are missing here: the source no longer has them");
-        stream.restart(next, head);
+        final long end = journal().next();
+        final Path saved = stream.restart(next, head);
+        stream.report(
+                "the frames from " + end + " to " + (next - 1) + " are missing here: the source no longer has them"
+                        + (saved == null ? "" : ". The earlier ones are now in the journal " + saved));
     }
 
     private void follow() throws IOException {

@@ -49,7 +49,8 @@ public final class SinkStream implements AutoCloseable {
      * @param rewinds      if the source has taken the stream over and lacks frames of this journal, save these frames as the journal
      *                     {@code tail-N} in the directory, and continue from the last common frame. The sink does this at most once.
      * @param name         identifies this site at the source.
-     * @param restarts     if the source no longer has the next frames, continue with the first that it has.
+     * @param restarts     if the source no longer has the next frames, move the present ones to the journal {@code before-N} in the
+     *                     directory, and begin at the first that the source has.
      * @param deduplicates if a frame repeats an earlier one, the source sends only its receipt.
      */
     public record Options(
@@ -372,13 +373,16 @@ public final class SinkStream implements AutoCloseable {
         }
     }
 
-    /** Continues after frames that the source no longer has. */
-    void restart(final long next, final Digest head) throws IOException {
-        if (disks.areSeveral()) {
-            forcer.finish(); // it can be applying the retention
-        }
+    /** Begins anew after frames that the source no longer has. Returns the directory of the former frames, or null without any. */
+    Path restart(final long next, final Digest head) throws IOException {
+        forcer.finish(); // it can be applying the retention
         peers.own.skipTo(next);
-        journal.restart(next, head);
+        disk.signers.remove(signer);
+        try {
+            return journal.restart(next, head);
+        } finally {
+            signer = disk.signers.add(directory, journal.control(), this::report);
+        }
     }
 
     private static void checkpoint(final FrameJournal journal) {

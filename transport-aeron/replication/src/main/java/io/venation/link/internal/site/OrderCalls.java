@@ -1,6 +1,5 @@
 package io.venation.link.internal.site;
 
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.SiteState;
 import io.venation.link.internal.request.Answer;
 import io.venation.link.internal.request.Call;
@@ -52,12 +51,12 @@ final class OrderCalls implements AutoCloseable {
     }
 
     /** The stream must be open, unless the order creates it. */
-    void add(final Call call, final Request.Allow request, final long nowNs) throws IOException {
+    void add(final Call call, final Request.Allow request, final long nowNs) {
         calls.add(new Waiting(call, request.order(), nowNs + request.patienceNs(), outcomeOf(request.order())));
         stream.logAgain();
     }
 
-    private Outcome outcomeOf(final Order order) throws IOException {
+    private Outcome outcomeOf(final Order order) {
         return switch (order) {
             case CREATE -> this::creation;
             case DELETE -> this::deletion;
@@ -66,8 +65,8 @@ final class OrderCalls implements AutoCloseable {
                 yield () -> rewind(startEpoch);
             }
             case RESTART -> {
-                final List<JournalGap> startGaps = JournalGap.list(stream.directory);
-                yield () -> restart(startGaps);
+                final long startEnd = stream.served.control.written();
+                yield () -> restart(startEnd);
             }
         };
     }
@@ -99,11 +98,12 @@ final class OrderCalls implements AutoCloseable {
                 : Optional.empty();
     }
 
-    private Optional<String> restart(final List<JournalGap> startGaps) throws IOException {
-        return JournalGap.list(stream.directory).stream()
-                .filter(gap -> !startGaps.contains(gap) && stream.served.control.durable() >= gap.end())
-                .map(gap -> "this site continues without the frames " + gap.first() + " to " + (gap.end() - 1))
-                .findFirst();
+    private Optional<String> restart(final long startEnd) {
+        final long first = state().first;
+        return first > startEnd && stream.served.control.durable() >= first
+                ? Optional.of("this site continues without the frames " + startEnd + " to " + (first - 1)
+                        + ". If it had earlier ones, they are in the newest directory before-N")
+                : Optional.empty();
     }
 
     /** Drops the orders of ended commands, and answers the others. Returns whether {@link StreamContext#orders} has changed. */

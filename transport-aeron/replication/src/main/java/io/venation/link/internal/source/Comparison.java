@@ -9,7 +9,6 @@ import io.venation.journal.JournalReader;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Fields;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.StreamEpoch;
@@ -126,8 +125,8 @@ final class Comparison implements AutoCloseable {
             return differs;
         }
         final long commonEnd = Math.min(next, control.state().lineage.fork(request.lineage(), StreamEpoch::sequence));
-        final JournalGap gap = reader.nextGap(next);
-        final long kept = gap != null && gap.contains(next) ? gap.end() : Math.max(next, control.first());
+
+        final long kept = Math.max(next, control.first());
         final Digest head = next < control.first() ? null : reader.chainHead(next);
         final boolean isSame = request.chainHead().equals(head);
         if (isSame

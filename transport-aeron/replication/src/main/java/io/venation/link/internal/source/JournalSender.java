@@ -6,7 +6,6 @@ import io.venation.internal.codec.link.BatchEncoder;
 import io.venation.internal.codec.link.ContentEncoder;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
-import io.venation.journal.internal.JournalGap;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.RepairExchange;
 import io.venation.receipt.internal.ReceiptLayout;
@@ -133,15 +132,12 @@ final class JournalSender implements AutoCloseable {
         return false;
     }
 
-    /** Ends the lane. If this journal has never received the next frames, the sink gets all frames before them first. */
+    /** Ends the lane at a missing frame, after the sink has stored those before it. */
     private void endAtMissing(final long sinkDurable) throws IOException {
-        final JournalGap gap = sent.nextGap(next);
-        if (gap != null && gap.contains(next)) {
-            if (sinkDurable < next) {
-                return;
-            }
-            throw new SessionException("the source does not have the frames from " + next + " to " + (gap.end() - 1));
+        if (sinkDurable < next) {
+            return;
         }
+
         if (next >= control.first()) {
             if (repair.findsDamage(next) && repair.isBusy()) {
                 return; // the sink can repair earlier frames, whichever frame the control file names

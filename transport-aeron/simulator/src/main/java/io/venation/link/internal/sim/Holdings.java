@@ -7,16 +7,18 @@ import java.io.IOException;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** What the audit knows about the journal of one site. It reads the messages from the disk, without the code under test. */
 final class Holdings {
     private static final String SEGMENT_PREFIX = Host.DIRECTORY + "/frames-";
-    private static final String GAP_PREFIX = Host.DIRECTORY + "/gap-";
+    private static final Pattern RESTART_STATE =
+            Pattern.compile(Host.DIRECTORY + "/(?:restarting|before)-(\\d+)/state-0");
 
     /** The ids of all messages that were ever durable here. */
     final BitSet everDurable = new BitSet();
@@ -103,11 +105,22 @@ final class Holdings {
                     messages.find(content, present);
                     scanned.put(file, new Scan(content.length, host.disk.forceCount(file)));
                 }
-            } else if (file.startsWith(GAP_PREFIX) && gaps.add(file)) {
-                world.siteAudit.onGap(host, Long.parseLong(file.substring(GAP_PREFIX.length())));
+            } else {
+                noteRestart(file);
             }
         }
         everDurable.or(present);
+    }
+
+    /** The journal that a restart saves ends at the first frame that the site leaves out. */
+    private void noteRestart(final String file) {
+        final Matcher name = RESTART_STATE.matcher(file);
+        final SiteState saved =
+                name.matches() && !gaps.contains(name.group(1)) ? StoredState.decode(host.disk.read(file)) : null;
+        if (saved != null) {
+            gaps.add(name.group(1));
+            world.siteAudit.onGap(host, saved.end.sequence());
+        }
     }
 
     /** Reads all segments, because frames can have been replaced. */
@@ -169,19 +182,12 @@ final class Holdings {
 
     /** Returns whether a frame is in a kept segment that is not the last one. */
     boolean keeps(final long sequence) {
-        final List<String> files = host.disk.files(Host.DIRECTORY);
-        final TreeSet<Long> starts = files.stream()
+        final TreeSet<Long> starts = host.disk.files(Host.DIRECTORY).stream()
                 .filter(Holdings::isSegment)
                 .map(Holdings::firstSequence)
                 .collect(Collectors.toCollection(TreeSet::new));
         final Long start = starts.floor(sequence);
-        return sequence >= state.first
-                && start != null
-                && starts.higher(sequence) != null
-                && files.stream()
-                        .filter(file -> file.startsWith(GAP_PREFIX))
-                        .mapToLong(file -> Long.parseLong(file.substring(GAP_PREFIX.length())))
-                        .noneMatch(gap -> gap >= start && gap <= sequence);
+        return sequence >= state.first && start != null && starts.higher(sequence) != null;
     }
 
     /** Returns the end of the frames with the messages that are durable here. */

@@ -157,8 +157,7 @@ final class ReaderProgram extends Program {
                 && world.nowMs() >= site.hiddenUntilMs
                 && site.exceeds(reader.next())
                 && (readsUnacknowledged
-                        || Watermark.of(reader.control()) >= reader.control().readable())
-                && !keepsNoFrame()) {
+                        || Watermark.of(reader.control()) >= reader.control().readable())) {
             world.fail(this + " ends at " + reader.next() + " of " + site.count() + " messages, without an error");
         }
         if (isConsumer && count > 0 && world.chance(world.isOperated ? 70 : 30)) {
@@ -175,14 +174,6 @@ final class ReaderProgram extends Program {
         if (memory.isShared && !mount.isKilled() && last != null && consumer.position() == last.number + 1) {
             world.consumerAudit.onCommitted(host, last);
         }
-    }
-
-    /** After retention and a rewind, only the next frame can show the reader which messages are deleted. */
-    private boolean keepsNoFrame() {
-        final long first = reader.control().first();
-        return first > 0
-                && first == reader.control().durable()
-                && reader.control().generation() > 0;
     }
 
     /** After a rollback, a repair can join two histories. The reader reports that, and the application continues at the end. */

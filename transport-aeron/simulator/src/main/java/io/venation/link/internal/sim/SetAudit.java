@@ -1,7 +1,6 @@
 package io.venation.link.internal.sim;
 
 import io.venation.journal.JournalControl;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.peer.OwnSite;
@@ -69,12 +68,7 @@ final class SetAudit {
                 && next.holdings.state != null
                 && next.holdings.state.epoch().id().equals(row.epochId())
                 && next.holdings.state.epoch().cause() == StreamEpoch.Cause.SWITCHOVER) {
-            original = next; // the operator can choose a site that keeps less, or has a gap
-            try {
-                JournalGap.list(next.directory()).forEach(gap -> deletedEnd = Math.max(deletedEnd, gap.end()));
-            } catch (final IOException _) {
-                // a gap that cannot be read excuses nothing
-            }
+            original = next; // the operator can choose a site that keeps less, or has restarted
         }
         acknowledged.forEach(message -> check(row, message));
         original = next;

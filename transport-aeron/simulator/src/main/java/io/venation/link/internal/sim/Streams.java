@@ -33,9 +33,8 @@ final class Streams {
             required.and(expected);
         }
         required.set(last.id);
-        // A repair after a rollback can mix two histories, and so can a gap after the frames of a drill.
-        if ((world.roles.isRolledBack() && (world.has(LinkFault.DAMAGE) || world.has(LinkFault.RETENTION)))
-                || (world.has(LinkFault.RETENTION) && world.siteAudit.hasTwinMessage(last.reign.host))) {
+        // A repair after a rollback can mix two histories.
+        if (world.roles.isRolledBack() && (world.has(LinkFault.DAMAGE) || world.has(LinkFault.RETENTION))) {
             expected.or(streams.get(world.hosts.indexOf(last.reign.host)));
         }
         for (int i = 0; i < streams.size(); i++) {

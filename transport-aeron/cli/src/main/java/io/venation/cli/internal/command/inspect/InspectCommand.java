@@ -8,11 +8,9 @@ import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.process.VenationCommand;
 import io.venation.cli.internal.text.Json;
-import io.venation.cli.internal.text.LinkStatusText;
 import io.venation.frame.internal.OffHeap;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.journal.internal.FrameEntry;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.ledger.CommitReceipt;
 import io.venation.ledger.Epoch;
@@ -32,7 +30,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -152,7 +149,7 @@ public final class InspectCommand implements VenationCommand {
                 fill(channel, buffer, SegmentHeader.PAGE_LENGTH);
                 final SegmentHeader segment = segment(buffer.flip());
                 inspector.begin(segment);
-                printGap(segment);
+
                 if (FrameEntry.hasTable(buffer)) {
                     inspectPacked(new PackedSegmentInput(channel, segment), inspector);
                     return;
@@ -207,21 +204,6 @@ public final class InspectCommand implements VenationCommand {
             throw new CommandFailure(name() + ": the header of the segment is damaged");
         }
         return header;
-    }
-
-    /** Tells that the frames before the segment are missing, if its directory contains this record. */
-    private void printGap(final SegmentHeader segment) throws IOException {
-        final Path directory = file.equals(STANDARD_INPUT)
-                ? null
-                : Path.of(file).toAbsolutePath().getParent();
-        for (final JournalGap gap : directory == null ? List.<JournalGap>of() : JournalGap.list(directory)) {
-            if (gap.end() == segment.firstSequence()) {
-                console.line(
-                        json
-                                ? Json.of(Map.of("missing_first", gap.first(), "missing_last", gap.end() - 1))
-                                : LinkStatusText.gapText(gap));
-            }
-        }
     }
 
     /**

@@ -71,7 +71,9 @@ public final class LinkDeleteCommand extends StorageCommand {
                 : List.of();
         return PrintableText.of("Delete all messages of " + LinkProtocol.streamName(directory)
                         + (reachesAllSites ? " at all sites" : " at this site")
-                        + (tails.isEmpty() ? "" : ", and those that a rewind has saved in " + String.join(", ", tails)))
+                        + (tails.isEmpty()
+                                ? ""
+                                : ", and those that a rewind or a restart has saved in " + String.join(", ", tails)))
                 + "? [y/N] ";
     }
 

@@ -92,7 +92,7 @@ public final class LinkRunCommand extends SiteCommand {
     @Option(
             names = "--restart",
             description =
-                    "If the peers no longer have the next frames, continue with the first that they have. `link restart` does that for one stream.")
+                    "If the peers no longer have the next frames, move the frames of this site to the journal DIR/before-N, and begin at the first that they have. `link restart` does that for one stream.")
     private boolean restarts;
 
     @Option(

@@ -72,7 +72,8 @@ public final class LinkSinkCommand extends SiteCommand {
 
     @Option(
             names = "--restart",
-            description = "If the source no longer has the next frames, continue with the first that it has.")
+            description =
+                    "If the source no longer has the next frames, move the present ones to the journal DIR/before-N, and begin at the first that it has.")
     private boolean restarts;
 
     @Option(

@@ -11,7 +11,6 @@ import io.venation.cli.internal.text.StatusJson;
 import io.venation.frame.internal.PrintableText;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.journal.JournalControl;
-import io.venation.journal.internal.JournalGap;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.StreamSettings;
@@ -112,9 +111,6 @@ public final class LinkStatusCommand extends StorageCommand {
             }
         }
         printSettings(StreamSettings.read(directory, control));
-        for (final JournalGap gap : JournalGap.list(directory)) {
-            console().line(LinkStatusText.gapText(gap));
-        }
         printLosses(status);
         printNotes(GapNote.list(directory, control));
         printSites(status, control.content() == StreamContent.MESSAGES, nowMs);

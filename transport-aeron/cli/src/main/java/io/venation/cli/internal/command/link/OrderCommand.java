@@ -82,7 +82,7 @@ public abstract class OrderCommand extends StorageCommand {
     @Command(
             name = "restart",
             description =
-                    "Let one stream continue although its peers have deleted the next frames. This site then has a gap for good.",
+                    "Let one stream continue although its peers have deleted the next frames. It then begins at their first frame, and its present frames move to the journal DIR/before-N.",
             footer = {"", "Example:", "  venation link restart /srv/orders"})
     public static final class Restart extends OrderCommand {
         Restart() {

@@ -3,7 +3,7 @@ package io.venation.cli.internal.command.link;
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Expiry;
-import io.venation.journal.internal.JournalGap;
+import io.venation.journal.internal.SavedTail;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.scrub.LostFrames;
 import io.venation.seal.RejectReason;
@@ -43,8 +43,9 @@ sealed interface StreamReading extends AutoCloseable permits ByteReading, Messag
         static String absence(
                 final Path directory, final JournalControl control, final long position, final long sequence)
                 throws IOException {
-            if (JournalGap.list(directory).stream().anyMatch(gap -> gap.contains(sequence))) {
-                return " are missing: the source no longer had them";
+            if (sequence <= control.first() && !SavedTail.skipped(directory).isEmpty()) {
+                return " are not in the journal. A restart has moved its earlier ones to "
+                        + directory.resolve("before-N");
             }
             final boolean isRecorded = sequence >= control.first()
                     && !Expiry.hides(control, position)

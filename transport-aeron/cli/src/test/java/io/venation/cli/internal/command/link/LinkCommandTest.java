@@ -136,16 +136,17 @@ final class LinkCommandTest {
                 FrameJournal.open(Path.of(journal()), Kernels.select(), SystemEpochClock.INSTANCE, true)) {
             journal.restart(FrameJournal.SEGMENT_FRAMES, SegmentHeader.NO_HEAD);
         }
-        final String missing = " to 4095 are missing: the source no longer had them";
-        assertFails(1, "the frames from 1" + missing + ". Continue with --from 4096", link("read", journal()));
-        final String text = "frames 1 to 4,095 are missing";
+        final String saved = journal() + "/before-0000000000004096";
+        assertFails(
+                1,
+                "A restart has moved its earlier ones to " + journal() + "/before-N",
+                link("read", journal(), "--from", "0"));
+        assertEquals(20, link("read", saved).out().length());
         final CommandRun status = link("status", journal());
-        assertTrue(status.out().contains(text), status::toString);
+        assertTrue(status.out().contains("a restart has moved the earlier messages to " + saved), status::toString);
         assertEquals(
                 List.of(Map.of("first", 1, "next", 4_096)),
                 JSON.std.mapFrom(link("status", journal(), "--json").out()).get("gaps"));
-        final CommandRun inspected = CommandRun.of("inspect", journal() + "/frames-0000000000004096");
-        assertTrue(inspected.out().contains(text), inspected::toString);
     }
 
     @ParameterizedTest
@@ -287,11 +288,21 @@ final class LinkCommandTest {
     void shouldContinueAfterMissingFramesWithRestart() throws Exception {
         final String address = FreePort.findAddress();
         assertEquals(0, linkWithInput(bytes(20), "write", journal()).exitCode());
+        try (Threaded source = Threaded.start("link", "source", journal(), "--listen", address);
+                Threaded sink = Threaded.start(
+                        "link", "sink", address, folder.resolve("copy").toString())) {
+            sink.waitFor(() -> link("status", journal()).out().matches("(?s).* streaming +1 .*"));
+            sink.interrupt();
+            source.interrupt();
+        }
         try (FrameJournal journal =
                 FrameJournal.open(Path.of(journal()), Kernels.select(), SystemEpochClock.INSTANCE, true)) {
             journal.restart(FrameJournal.SEGMENT_FRAMES, SegmentHeader.NO_HEAD);
         }
-        assertEquals(0, linkWithInput(bytes(20), "write", journal()).exitCode());
+        assertEquals(
+                0,
+                linkWithInput(bytes(20), "write", journal(), "--acknowledge", "durable")
+                        .exitCode());
         try (Threaded source = Threaded.start("link", "source", journal(), "--listen", address);
                 Threaded sink = Threaded.start(
                         "link", "sink", address, folder.resolve("copy").toString(), "--restart")) {
