@@ -61,6 +61,7 @@
     <data name="stream" id="10" type="varBytes" description="name of the stream; with NO_STREAM, the names that the sink may read, for its user. Up to 1,024 bytes of UTF-8"/>
     <data name="lineage" id="13" type="varBytes" description="the epochs of the source; empty with NO_STREAM"/>
         <data name="site" id="14" type="varBytes" description="id, first frame and provenance of the source's directory; empty with NO_STREAM"/>
+    <data name="gaps" id="15" type="varBytes" description="the frames that are given up, as in the state of a site; empty with NO_STREAM"/>
   </sbe:message>
   <sbe:message name="Beat" id="3" description="source: sent at the start of a lane, and at most every second if its durable position has changed">
     <field name="timeNs" id="1" type="int64" description="the source's clock; the sink repeats it"/>

@@ -5,12 +5,14 @@ import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.journal.internal.ChainPosition;
-import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.GapRecorder;
+import io.venation.journal.internal.JournalChain;
 import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.JournalFork;
 import io.venation.journal.internal.JournalLock;
 import io.venation.journal.internal.JournalSegment;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.RecordedGaps;
 import io.venation.journal.internal.Refusals;
 import io.venation.journal.internal.SavedTail;
 import io.venation.journal.internal.SegmentDraft;
@@ -27,7 +29,6 @@ import io.venation.journal.internal.control.ControlMap;
 import io.venation.journal.internal.state.StateFiles;
 import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
-import io.venation.receipt.internal.ReceiptChain;
 import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.seal.ResultCode;
 import io.venation.store.StoreException;
@@ -85,7 +86,7 @@ public final class FrameJournal implements AutoCloseable {
     private final EpochClock clock;
     private StoreLock lock;
     private final FrameKernels kernels;
-    private final ReceiptChain chain;
+    private final JournalChain chain;
     private final byte[] head = new byte[ReceiptLayout.DIGEST_LENGTH];
     private final OwnerThread owner = new OwnerThread();
 
@@ -121,7 +122,7 @@ public final class FrameJournal implements AutoCloseable {
         this.clock = clock;
         this.files = files;
         this.kernels = kernels;
-        chain = new ReceiptChain(kernels);
+        chain = new JournalChain(kernels, () -> control.state());
         lock = lock(directory);
     }
 
@@ -298,14 +299,10 @@ public final class FrameJournal implements AutoCloseable {
             }
         }
         resume(end);
-        if (control.state().refillEnd > 0) {
-            try (GapRefill refill =
-                    new GapRefill(directory, control, kernels, frame -> append(frame, SealedFrameLayout.LENGTH, 1))) {
-                refill.run();
-                force();
-                refill.finish(files);
-            }
-            assert owner.release();
+        if (purpose == Purpose.WRITE && !control.state().gaps.gaps().isEmpty()) {
+            // The gaps of a former source can reach beyond the end.
+            control.keeper.update(
+                    state -> state.gaps = state.gaps.until(new ChainPosition(next(), chainHead())), files);
         }
     }
 
@@ -397,10 +394,9 @@ public final class FrameJournal implements AutoCloseable {
         return control.file.isAt(end.position(control.isCopy()))
                 && (!end.lacksFrames() || end.known().equals(state.end))
                 && control.hints.stateCommit() == state.commit
-                && state.refillEnd == 0
                 && JournalRestart.isSettled(directory)
                 && !SegmentDraft.isSubmitted(directory, control.generation())
-                && !Files.exists(SavedTail.pendingPath(directory, control.generation()));
+                && JournalRewind.isSettled(directory, state);
     }
 
     /** Returns whether a process has a journal open for writing: a writer or a sink. */
@@ -469,23 +465,36 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     /**
-     * Replaces the damaged and missing frames from one on by markers, in a new epoch. All other frames and their numbers stay.
+     * Gives up the damaged and missing frames from one on. All other frames and their numbers stay.
      *
      * @param directory of an original.
      * @param first     sequence of the first frame that no site has.
      * @param kernels   of the calling thread.
      * @param clock     the current time.
-     * @throws IOException if the disk fails, or has no space for a copy of the later frames.
+     * @throws IOException if the disk fails, or has no space for one more segment.
      */
     public static void recordGap(
             final Path directory, final long first, final FrameKernels kernels, final EpochClock clock)
             throws IOException {
         try (FrameJournal journal = open(directory, kernels, clock, Purpose.RECOVER, StoreFiles.PLAIN)) {
-            final JournalControl control = journal.control;
-            final Lineage lineage = journal.epochs().withGap(first, clock.time());
-            journal.needsRecovery = false; // the rewind needs none of the frames that are missing at the end
-            journal.rewind(first, lineage, Math.max(control.written(), control.expectedEnd()));
-            control.set(Gauge.DAMAGED_SEGMENTS, 0);
+            if (!journal.control.state().isWritable()) {
+                throw Refusals.notWritable(directory, journal.control.state());
+            }
+            journal.needsRecovery = false; // the frames that are missing at the end are given up too
+            journal.change(() -> {
+                try (GapRecorder recorder = new GapRecorder(directory, journal.control, kernels, clock)) {
+                    recorder.run(first);
+                }
+                return null;
+            });
+        }
+    }
+
+    /** Takes the gaps of the journal's source, durably. The frames of this journal must be a prefix of the source's. */
+    public void adopt(final RecordedGaps gaps) throws IOException {
+        if (!gaps.equals(control.state().gaps)) {
+            control.keeper.update(state -> state.gaps = gaps, files);
+            control.hints.onFilesReplaced(); // the readers compute their chains again
         }
     }
 
@@ -500,11 +509,8 @@ public final class FrameJournal implements AutoCloseable {
      * @throws IOException    if the disk fails. Open the journal again: it is then either unchanged or rewound.
      */
     public JournalFork rewind(final long fork, final Lineage lineage) throws IOException {
-        return rewind(fork, lineage, 0);
-    }
 
-    private JournalFork rewind(final long fork, final Lineage lineage, final long refillEnd) throws IOException {
-        return change(() -> new JournalRewind(directory, control, kernels, files).commit(fork, lineage, refillEnd));
+        return change(() -> new JournalRewind(directory, control, kernels, files).commit(fork, lineage));
     }
 
     @FunctionalInterface
@@ -604,7 +610,7 @@ public final class FrameJournal implements AutoCloseable {
 
     private void position(final ChainPosition end) {
         chain.reset(end.sequence(), end.chainHead());
-        chain.head(head, 0);
+        chain.head(head);
         control.file.publish(end);
     }
 
@@ -658,7 +664,7 @@ public final class FrameJournal implements AutoCloseable {
         }
         segment.append(next, address, stride, length);
         chain.append(address + SealedFrameLayout.RECEIPT_OFFSET, stride, length);
-        chain.head(head, 0);
+        chain.head(head);
         final long nowMs = clock.time();
         final long nowNs = SystemNanoClock.INSTANCE.nanoTime();
         for (int i = 0; i < length; i++) {
@@ -800,7 +806,7 @@ public final class FrameJournal implements AutoCloseable {
      * @return a new value.
      */
     public Digest chainHead() {
-        return Digest.read(chain.head(), 0);
+        return chain.head();
     }
 
     /**

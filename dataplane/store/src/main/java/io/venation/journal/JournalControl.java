@@ -362,7 +362,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
     public long expectedEnd() {
         final SiteState state = state();
         final ControlFile.Found found = file.found();
-        return Math.max(Math.max(state.end.sequence(), state.refillEnd), found == null ? 0 : found.expected());
+        return Math.max(state.end.sequence(), found == null ? 0 : found.expected());
     }
 
     /**

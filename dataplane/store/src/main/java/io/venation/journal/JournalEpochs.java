@@ -1,26 +1,16 @@
 package io.venation.journal;
 
 import io.venation.hashing.FrameKernels;
-import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.JournalFork;
 import io.venation.journal.internal.Lineage;
-import io.venation.journal.internal.SegmentFiles;
-import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.StreamEpoch;
-import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
 import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -50,45 +40,6 @@ final class JournalEpochs {
         return control.state()
                 .epoch()
                 .next(id, control.file.get(control.hints.durable), number < 0 ? control.written() : number, cause);
-    }
-
-    /** Returns an id that depends on the end of the journal, the time, the process and the files of this site. */
-    private UUID newId(final long nowMs) throws IOException {
-        final List<?> facts = Arrays.asList(
-                control.durablePosition(),
-                nowMs,
-                ProcessHandle.current().pid(),
-                directory.toAbsolutePath(),
-                StoreFiles.fileKey(directory),
-                control.state().commit,
-                control.state().epoch().id());
-        return UUID.nameUUIDFromBytes(facts.toString().getBytes(StandardCharsets.UTF_8));
-    }
-
-    /** Returns the lineage with an epoch that begins at a lost frame. */
-    Lineage withGap(final long first, final long nowMs) throws IOException {
-        final Digest head;
-        try (JournalReader reader = new JournalReader(directory, control, kernels)) {
-            final Digest known = reader.chainHead(first);
-            head = Objects.requireNonNullElse(known, SegmentHeader.NO_HEAD);
-            if (known == null && first == control.first()) {
-                beginChain(first, head);
-            }
-        }
-        final StreamEpoch epoch = control.state()
-                .epoch()
-                .next(newId(nowMs), new ChainPosition(first, head), Long.MAX_VALUE, StreamEpoch.Cause.GAP);
-        return control.state().lineage.with(epoch);
-    }
-
-    /** Replaces the lost header of a segment that follows no frame. A new chain begins there. */
-    private void beginChain(final long first, final Digest head) throws IOException {
-        final Path path = SegmentFiles.path(directory, first);
-        try (FileChannel file = StoreFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            StoreFiles.write(file, control.header().at(first, head).page(control.file.format()), 0);
-            files.force(path, file);
-        }
-        files.forceDirectory(directory);
     }
 
     /** Takes a role in the last epoch of a lineage. Records a fork if that epoch replaces frames that the disk has lost. */

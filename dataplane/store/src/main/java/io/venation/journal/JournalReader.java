@@ -3,6 +3,7 @@ package io.venation.journal;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.ChainPosition;
+import io.venation.journal.internal.JournalChain;
 import io.venation.journal.internal.JournalSegment;
 import io.venation.journal.internal.JournalView;
 import io.venation.journal.internal.LazyMemory;
@@ -12,7 +13,6 @@ import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.Segments;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.receipt.Digest;
-import io.venation.receipt.internal.ReceiptChain;
 import io.venation.receipt.internal.ReceiptIds;
 import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
@@ -41,7 +41,7 @@ public final class JournalReader implements AutoCloseable {
     private final SegmentHeader header;
     private final LazyMemory frames = new LazyMemory(BATCH_LIMIT * SealedFrameLayout.LENGTH);
     private final LazyMemory receipts = new LazyMemory(ReceiptIds.MAX_COUNT * ReceiptLayout.LENGTH);
-    private final ReceiptChain chain;
+    private final JournalChain chain;
     private final FrameVerifier verifier;
     private final Runnable releaser = this::releaseDeleted;
 
@@ -67,7 +67,7 @@ public final class JournalReader implements AutoCloseable {
         this.directory = directory;
         this.control = control;
         header = control.header();
-        chain = new ReceiptChain(kernels);
+        chain = new JournalChain(kernels, control::state);
         verifier = new FrameVerifier(kernels, header.suite());
     }
 
@@ -110,19 +110,21 @@ public final class JournalReader implements AutoCloseable {
      * Reads one frame to {@link #address()}, and verifies it.
      *
      * @param sequence of the frame.
-     * @return false if the frame is missing or damaged.
+     * @return false if the frame is missing or damaged, or a gap has given its payload up.
      * @throws IOException if a file cannot be read.
      */
     public synchronized boolean readIntact(final long sequence) throws IOException {
-        return validEnd(sequence, sequence + 1) > sequence;
+        return read(sequence, sequence + 1) == 1
+                && verifier.verify(address(), SealedFrameLayout.LENGTH, 1, sequence, true) == 1;
     }
 
-    /** Returns the first missing or damaged frame of a range, or a sequence ≥ {@code end} if there is none. */
+    /** Returns the first missing or damaged frame of a range, or a sequence ≥ {@code end} if there is none. A recorded gap is no damage. */
     public long validEnd(final long from, final long end) throws IOException {
         long next = from;
         for (int count = read(next, end); count > 0; count = read(next, end)) {
             final long good = verifier.verify(address(), SealedFrameLayout.LENGTH, count, next, true);
-            final int goodCount = Long.numberOfTrailingZeros(~good);
+            final int goodCount = Long.numberOfTrailingZeros(
+                    ~control.state().gaps.admit(good, address(), SealedFrameLayout.LENGTH, count, next));
             next += goodCount;
             if (goodCount < count) {
                 break;
@@ -293,7 +295,7 @@ public final class JournalReader implements AutoCloseable {
                     (begin(header.segmentOf(sequence)) || begin(header.segmentOf(sequence - 1))) && advance(sequence);
         }
         if (hasChain) {
-            chain.head(head, 0);
+            chain.head(head);
         }
         return hasChain;
     }
@@ -304,14 +306,14 @@ public final class JournalReader implements AutoCloseable {
      */
     public synchronized Digest chainHead(final long firstSequence, final long sequence) throws IOException {
         hasChain = begin(firstSequence) && advance(sequence);
-        return hasChain ? Digest.read(chain.head(), 0) : null;
+        return hasChain ? chain.head() : null;
     }
 
     /** Does the same from a position whose chain head is known. */
     public synchronized Digest chainHead(final ChainPosition start, final long sequence) throws IOException {
         chain.reset(start.sequence(), start.chainHead());
         hasChain = advance(sequence);
-        return hasChain ? Digest.read(chain.head(), 0) : null;
+        return hasChain ? chain.head() : null;
     }
 
     /**

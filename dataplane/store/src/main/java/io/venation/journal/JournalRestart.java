@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.List;
 
 /**
  * Lets a journal begin at a later segment, and moves its earlier frames to a journal of their own. So a journal is always one range of
@@ -90,8 +89,8 @@ final class JournalRestart {
         if (Files.exists(SegmentFiles.path(directory, first))) { // an older file must not replace its frames
             Files.deleteIfExists(SegmentFiles.path(pending, first));
         }
-        move(pending, directory, first, Long.MAX_VALUE);
-        move(directory, pending, 0, first);
+        SavedTail.move(pending, directory, first, Long.MAX_VALUE, files);
+        SavedTail.move(directory, pending, 0, first, files);
         control.hints.onFilesReplaced();
         if (control.damaged() < first) {
             control.damaged(JournalControl.NOT_DAMAGED);
@@ -99,21 +98,6 @@ final class JournalRestart {
         if (SavedTail.hasFrames(pending)) {
             Files.move(pending, SavedTail.freePathBefore(directory, first), StandardCopyOption.ATOMIC_MOVE);
         }
-    }
-
-    private void move(final Path from, final Path to, final long first, final long end) throws IOException {
-        for (final String prefix : List.of(SegmentFiles.PREFIX, SegmentFiles.HEADS_PREFIX)) {
-            for (final long number : SegmentFiles.list(from, prefix)) {
-                if (number >= first && number < end) {
-                    Files.move(
-                            SegmentFiles.path(from, prefix, number),
-                            SegmentFiles.path(to, prefix, number),
-                            StandardCopyOption.ATOMIC_MOVE);
-                }
-            }
-        }
-        files.forceDirectory(to);
-        files.forceDirectory(from);
     }
 
     /** Restarts a journal of an earlier release after each of its holes. Without space, the holes stay, and count as missing frames. */

@@ -9,8 +9,11 @@ import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SavedTail;
 import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.Segments;
+import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.state.JournalHistory;
+import io.venation.journal.internal.state.Migration;
+import io.venation.journal.internal.state.StateFiles;
 import io.venation.message.internal.MessageLayout;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
@@ -63,17 +66,12 @@ final class JournalRewind {
         this.files = files;
     }
 
-    /**
-     * Takes steps 1 and 2. All frames must be durable. Call {@link #settle} afterwards, also after an exception.
-     *
-     * @param refillEnd 0 if the journal becomes a copy. Otherwise it stays the original, and gets its frames back up to here.
-     */
-    JournalFork commit(final long sequence, final Lineage lineage, final long refillEnd) throws IOException {
+    /** Takes steps 1 and 2. All frames must be durable. Call {@link #settle} afterwards, also after an exception. */
+    JournalFork commit(final long sequence, final Lineage lineage) throws IOException {
         control.hints.isRewinding(true);
         try (JournalReader reader = new JournalReader(directory, control, kernels)) {
-            final Digest head = sequence < control.first() || sequence >= Math.max(control.written(), refillEnd)
-                    ? null
-                    : reader.chainHead(sequence);
+            final Digest head =
+                    sequence < control.first() || sequence >= control.written() ? null : reader.chainHead(sequence);
             if (head == null) {
                 throw refusal("it does not contain frame " + sequence);
             }
@@ -81,7 +79,7 @@ final class JournalRewind {
             final JournalFork fork = new JournalFork(
                     nextGeneration(),
                     sequence,
-                    refillEnd > 0 ? JournalHistory.NO_MESSAGE : start.messageNumber,
+                    start.messageNumber,
                     lineage.last().id());
             SavedTail.save(
                     directory,
@@ -89,12 +87,7 @@ final class JournalRewind {
                     Math.max(control.first(), start.sequence),
                     SavedTail.pendingPath(directory, fork.generation()),
                     files);
-            control.keeper.update(
-                    state -> {
-                        state.enter(lineage, refillEnd > 0, fork.entry(head));
-                        state.refillEnd = refillEnd;
-                    },
-                    files);
+            control.keeper.update(state -> state.enter(lineage, false, fork.entry(head)), files);
             return fork;
         } catch (final IOException e) {
             throw SystemError.isDiskFull(e)
@@ -137,7 +130,7 @@ final class JournalRewind {
                 final long start = sequence - MessageLayout.earlierFrames(frame);
                 final long number =
                         sequence == fork ? MessageLayout.firstNumber(frame) : MessageLayout.nextNumber(frame);
-                // The marker of a gap skips numbers, but the next writer continues after the frame before it.
+                // The frame after a gap can skip numbers, but the next writer continues after the frame before it.
                 final boolean hasPrevious = sequence == fork
                         && fork > control.first()
                         && reader.readIntact(fork - 1)
@@ -169,7 +162,26 @@ final class JournalRewind {
             Files.move(pending, SavedTail.path(directory, generation), StandardCopyOption.ATOMIC_MOVE);
         }
         SavedTail.delete(SavedTail.pendingPath(directory, nextGeneration()));
+        if (!isSettled(directory, control.state())) {
+            putTailBack(SavedTail.path(directory, generation));
+        }
         control.hints.isRewinding(false);
+    }
+
+    /** Returns whether {@link #settle} has no committed rewind to finish or to undo. */
+    static boolean isSettled(final Path directory, final SiteState state) throws IOException {
+        final long generation = state.history.generation();
+        return !Files.exists(SavedTail.pendingPath(directory, generation))
+                && !(Migration.needsLastTail(state) && StateFiles.exist(SavedTail.path(directory, generation)));
+    }
+
+    private void putTailBack(final Path tail) throws IOException {
+        final ChainPosition end = StateFiles.read(tail).end;
+        Segments.deletePending(directory, control.file);
+        SavedTail.move(tail, directory, 0, Long.MAX_VALUE, files);
+        control.hints.onFilesReplaced();
+        control.keeper.update(state -> state.end = end, files);
+        SavedTail.delete(tail);
     }
 
     private void publish(final ChainPosition fork) throws IOException {

@@ -266,14 +266,17 @@ final class JournalRewindTest {
         return (int) crc.getValue();
     }
 
-    /** Encodes a state without a history. In version 1, one flag has the place of the format. */
+    /** Encodes a state without a history. In version 1, a flag and an i64 have the place of the format and the gaps. */
     private static byte[] version1(final SiteState state) {
         final byte[] fields = Fields.encode(state::write);
-        final byte[] checked = ByteBuffer.allocate(Integer.BYTES + Long.BYTES + fields.length - 1)
-                .putInt(fields.length - 1)
+        final int length = fields.length - 2 + Long.BYTES;
+        final byte[] checked = ByteBuffer.allocate(Integer.BYTES + Long.BYTES + length)
+                .putInt(length)
                 .putLong(state.commit)
                 .put(fields, 0, STATE_FORMAT_OFFSET)
-                .put(fields, STATE_FORMAT_OFFSET + 1, fields.length - STATE_FORMAT_OFFSET - 1)
+                .put(fields[STATE_FORMAT_OFFSET + 1])
+                .putLong(0)
+                .put(fields, STATE_FORMAT_OFFSET + 3, fields.length - STATE_FORMAT_OFFSET - 3)
                 .array();
         return ByteBuffer.allocate(Long.BYTES + Integer.BYTES + checked.length)
                 .put("VENSITE\1".getBytes(StandardCharsets.US_ASCII))

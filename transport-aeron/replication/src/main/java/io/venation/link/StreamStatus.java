@@ -25,18 +25,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Describes a stream at one site and one moment, for {@code link status}, the page and the metrics. {@link ConsumerStatus} describes its
  * consumers.
  *
  * @param role                of this site.
- * @param epoch               number of its epoch, 0 until the first promotion or gap.
+ * @param epoch               number of its epoch, 0 until the first promotion.
  * @param epochId             tells two epochs with one number apart.
  * @param damagedSegments     that a scrub or a reader has found, and that are not repaired yet.
  * @param missingFrames       at the end of the journal, which were durable here. Until a writer or sink has opened a truncated journal, it is 1.
  * @param scrubbedMs          end of the last complete scrub, in ms since 1970; 0 if there was none.
- * @param gaps                that {@code link gap} has recorded in the last 64 epochs.
+ * @param gaps                that {@code link gap} has recorded among the kept frames.
  * @param tails               the journals with the messages that a rewind or a restart has removed, until the operator deletes them.
  * @param behind              what the source of a copy has announced, and this site lacks. Its time is an upper bound.
  * @param aheadMs             by how much the time of the last message is ahead of the clock, ≥ 0.
@@ -153,19 +154,13 @@ public record StreamStatus(
             final List<Peer> sites = survey.peers();
             final long aheadMs = survey.aheadMs();
             final List<String> warnings = new ArrayList<>();
-            if (state.refillEnd > 0) {
-                warnings.add(
-                        "a `venation link gap` has not finished. Keep the newest tail, and run: venation link verify "
-                                + directory);
-            } else if (missingFrames > 0 || damagedSegments > 0) {
+            if (missingFrames > 0 || damagedSegments > 0) {
                 warnings.add((missingFrames > 0 ? "durable frames are missing at the end" : "frames are damaged")
                         + ". A running link fetches them from another site. For the next step, run: venation link verify "
                         + directory);
             }
             final List<Path> tails = SavedTail.list(directory);
-            if (state.refillEnd == 0) { // an unfinished gap still needs its tail
-                tails.forEach(tail -> warnings.add(tailWarning(tail)));
-            }
+            tails.forEach(tail -> warnings.add(tailWarning(tail)));
             if (isDiskFull(directory)) {
                 warnings.add("the disk is full, so this site can store no further messages. Free space");
             }
@@ -206,10 +201,7 @@ public record StreamStatus(
                     damagedSegments,
                     missingFrames,
                     control.get(Gauge.SCRUBBED_MS),
-                    state.lineage.epochs().stream()
-                            .filter(each -> each.cause() == StreamEpoch.Cause.GAP)
-                            .map(each -> new Gap(each.number(), each.sequence()))
-                            .toList(),
+                    gaps(state),
                     tails,
                     survey.behind(),
                     aheadMs,
@@ -218,6 +210,18 @@ public record StreamStatus(
                     sites,
                     List.copyOf(warnings));
         }
+    }
+
+    /** The gaps of releases up to 0.3.0 have begun epochs. */
+    private static List<Gap> gaps(final SiteState state) {
+        return Stream.concat(
+                        state.lineage.epochs().stream()
+                                .filter(epoch -> epoch.cause() == StreamEpoch.Cause.GAP)
+                                .map(epoch -> new Gap(epoch.number(), epoch.sequence())),
+                        state.gaps.gaps().stream()
+                                .filter(gap -> gap.reach() > state.first)
+                                .map(gap -> new Gap(gap.epoch(), gap.first())))
+                .toList();
     }
 
     private static String tailWarning(final Path tail) {

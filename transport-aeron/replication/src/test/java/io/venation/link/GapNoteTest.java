@@ -12,6 +12,7 @@ import io.venation.journal.Retention;
 import io.venation.journal.internal.FrameLocation;
 import io.venation.link.internal.scrub.Gaps;
 import io.venation.message.MessageLimits;
+import io.venation.message.internal.MessageLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,7 +137,19 @@ final class GapNoteTest {
         assertEquals(List.of(), listed());
         Gaps.record(directory, true, Kernels.select(), SystemEpochClock.INSTANCE);
         assertEquals("? 1 2", readFrom(1));
-        assertEquals(1, listed().size());
+    }
+
+    @Test
+    void shouldNoteWhereTheStreamContinuesAfterALostLastFrame() throws IOException {
+        write(". .");
+        MessageJournal.flip(directory, 1);
+        Gaps.record(directory, true, Kernels.select(), SystemEpochClock.INSTANCE);
+        try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
+            assertEquals(1 + MessageLayout.COUNT_LIMIT, reader.end());
+            assertEquals(
+                    reader.end(),
+                    GapNote.list(directory, reader.control()).getLast().number());
+        }
     }
 
     @Test

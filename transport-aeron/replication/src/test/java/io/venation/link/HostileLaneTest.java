@@ -167,7 +167,8 @@ final class HostileLaneTest extends LinkSites {
                 .content(ContentKind.BYTES)
                 .putStream(new byte[] {(byte) stream}, 0, 1)
                 .putLineage(Forger.LINEAGE, 0, Forger.LINEAGE.length)
-                .putSite(Forger.SITE, 0, Forger.SITE.length);
+                .putSite(Forger.SITE, 0, Forger.SITE.length)
+                .putGaps(new byte[1], 0, 1);
     }
 
     private static Consumer<Session> frame(final long prefix) {

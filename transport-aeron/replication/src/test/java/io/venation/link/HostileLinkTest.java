@@ -291,7 +291,8 @@ final class HostileLinkTest {
                 .content(ContentKind.BYTES)
                 .putStream(new byte[0], 0, 0)
                 .putLineage(Forger.LINEAGE, 0, Forger.LINEAGE.length)
-                .putSite(Forger.SITE, 0, Forger.SITE.length);
+                .putSite(Forger.SITE, 0, Forger.SITE.length)
+                .putGaps(new byte[1], 0, 1);
     }
 
     private static Stream<List<Consumer<Session>>> messagesOfSources() {

@@ -7,7 +7,6 @@ import io.venation.frame.LatticeFrame;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
-import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.receipt.Suite;
@@ -68,19 +67,6 @@ class LinkWriterTest {
             assertEquals(2 * FRAME + 5, writer.offerBytes(buffer, 16 * FRAME, 2 * FRAME + 5));
         }
         assertAllBytesInFullFrames();
-    }
-
-    @Test
-    void shouldWarnAboutAGapThatHasNotFinished() throws IOException {
-        open().close();
-        try (JournalControl control = JournalControl.open(directory)) {
-            control.update(state -> state.refillEnd = 5);
-            assertEquals(
-                    List.of(
-                            "a `venation link gap` has not finished. Keep the newest tail, and run: venation link verify "
-                                    + directory),
-                    StreamStatus.of(directory, control, 0).warnings());
-        }
     }
 
     @Test

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.SmallDisk;
 import io.venation.aeron.FreePort;
-import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.journal.internal.Alert;
@@ -36,7 +35,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -201,21 +199,6 @@ final class ThreeSitesTest extends LinkSites {
                 assertTrue(writer.offer(new UnsafeBuffer(new byte[1]), 0, 1) >= 0);
             }
         }
-    }
-
-    /** The command runs in another process, so the service can see its new epoch together with the old frames. */
-    @Test
-    void shouldServeNoCopyWhileAGapIsBeingRecorded() throws Exception {
-        write("a/s", texts("x", 3));
-        start("a");
-        try (FrameJournal gap = FrameJournal.open(journal("a"), kernels, SystemEpochClock.INSTANCE, false)) {
-            gap.control().update(state -> state.refillEnd = 3);
-            start("b", "a");
-            until(() -> logged("has not finished at the source") > 0 || has("b", 3));
-            assertFalse(has("b", 3));
-            gap.control().update(state -> state.refillEnd = 0);
-        }
-        until(() -> has("b", 3));
     }
 
     /** A site without permissions gets this alert if it learns of a promotion first. */

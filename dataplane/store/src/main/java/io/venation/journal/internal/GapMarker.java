@@ -7,9 +7,8 @@ import java.util.Locale;
 import java.util.UUID;
 
 /**
- * Defines the frame that stands for a lost one. In a byte stream, its payload is a line of text with the stream and the sequence. In a
- * stream of messages, it is the start of a message that never ends, with the first number after the gap. So readers of all releases
- * report missing messages. Allocates only for a possible marker.
+ * Recognizes the frame that stands for a lost one in a byte stream, if a release up to 0.3.0 has recorded the gap. Its payload is a line of text
+ * with the stream and the sequence. The receipt chain covers it, so no migration can replace it. Allocates only for a possible marker.
  */
 public final class GapMarker {
     private static final String FORMAT = "venation: frame %016d of the stream %s is lost\n";
@@ -19,12 +18,6 @@ public final class GapMarker {
 
     private static byte[] text(final UUID streamId, final long sequence) {
         return String.format(Locale.ROOT, FORMAT, sequence, streamId).getBytes(StandardCharsets.US_ASCII);
-    }
-
-    /** Writes the payload for a byte stream, and returns its length. */
-    public static int writeText(final long payload, final UUID streamId, final long sequence) {
-        OffHeap.put(payload, text(streamId, sequence), 0, TEXT_LENGTH);
-        return TEXT_LENGTH;
     }
 
     /** Returns whether the payload of a byte stream is a marker. */

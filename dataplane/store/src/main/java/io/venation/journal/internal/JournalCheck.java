@@ -19,9 +19,11 @@ public final class JournalCheck implements AutoCloseable {
         reader = new JournalReader(directory, control, kernels);
     }
 
-    /** Returns the address of a verified sealed frame, valid until the next call; 0 if it is missing or damaged. */
+    /** Returns the address of a sealed frame that is verified or given up, valid until the next call; 0 if it is missing or damaged. */
     public synchronized long find(final long sequence) throws IOException {
-        return sequence < control.durable() && reader.readIntact(sequence) ? reader.address() : 0;
+        return sequence < control.durable() && reader.validEnd(sequence, sequence + 1) > sequence
+                ? reader.address()
+                : 0;
     }
 
     /** Returns the head of the receipt chain before a frame, or {@link SegmentHeader#NO_HEAD} if it is unknown. */
@@ -40,10 +42,12 @@ public final class JournalCheck implements AutoCloseable {
                 ;
                 end += control.header().segmentFrames()) {
             if (end >= control.durable()) {
-                return control.file.get(control.hints.durable);
+                return control.state().gaps.isUnchained(control.durable())
+                        ? null
+                        : control.file.get(control.hints.durable);
             }
             final SegmentHeader header = reader.segmentHeader(end);
-            if (header != null) {
+            if (header != null && !control.state().gaps.isUnchained(end)) {
                 return new ChainPosition(end, header.chainHead());
             }
             if (stopsAtDamage && nextDamaged(end) != JournalControl.NOT_DAMAGED) {

@@ -7,7 +7,6 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.receipt.Digest;
-import io.venation.receipt.internal.ReceiptChain;
 import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
 import io.venation.store.internal.StoreFiles;
@@ -125,7 +124,7 @@ public final class JournalRepair implements AutoCloseable {
     private final FrameVerifier verifier;
 
     /** Contains the receipts of the draft. */
-    private final ReceiptChain chain;
+    private final JournalChain chain;
 
     private Step step = new Idle(NONE);
     private long otherEnd = Long.MAX_VALUE;
@@ -146,7 +145,7 @@ public final class JournalRepair implements AutoCloseable {
         check = new JournalCheck(directory, control, kernels);
         reader = check.reader;
         verifier = new FrameVerifier(kernels, control.header().suite());
-        chain = new ReceiptChain(kernels);
+        chain = new JournalChain(kernels, control::state);
     }
 
     /** Sets the end of the other site's frames that can belong to this journal, and the end of those for which it vouches. */
@@ -200,7 +199,7 @@ public final class JournalRepair implements AutoCloseable {
         try {
             if (first < control.first()
                     || sequence >= control.durable()
-                    || (address != 0 && verifier.verify(address, SealedFrameLayout.LENGTH, 1, sequence, true) != 1)) {
+                    || (address != 0 && !isValid(sequence, address))) {
                 leave();
                 return new Refused();
             }
@@ -224,6 +223,11 @@ public final class JournalRepair implements AutoCloseable {
             leave();
             throw e;
         }
+    }
+
+    private boolean isValid(final long sequence, final long address) {
+        final long good = verifier.verify(address, SealedFrameLayout.LENGTH, 1, sequence, true);
+        return control.state().gaps.admit(good, address, SealedFrameLayout.LENGTH, 1, sequence) == 1;
     }
 
     private Attempt begin(final long first, final Pass pass) throws IOException {
@@ -276,6 +280,7 @@ public final class JournalRepair implements AutoCloseable {
                 && address != 0
                 && !hasOwn(sequence, address, ReceiptLayout.DIGEST_OFFSET, ReceiptLayout.DIGEST_LENGTH);
         final boolean takes = address != 0
+                && !(control.state().gaps.contains(sequence) && reader.readIntact(sequence)) // the other site has less
                 && (isIntact
                         ? attempt.pass == Pass.ALL && !isMatching && !(isOtherFrame && isRolledBack())
                         : isMatching || attempt.pass != Pass.MATCHING);
@@ -331,7 +336,7 @@ public final class JournalRepair implements AutoCloseable {
             chain.reset(attempt.first, attempt.start);
         }
         attempt.draft.copyUntil(sequence, receipt -> chain.append(receipt, ReceiptLayout.LENGTH, 1));
-        return Digest.read(chain.head(), 0);
+        return chain.head();
     }
 
     private Result advance(final Attempt attempt) throws IOException {

@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,6 +91,7 @@ public final class SavedTail {
         final SiteState state = new SiteState(control.header, true); // no writer may continue it by mistake
         state.commit = 1;
         state.format = control.format();
+        state.gaps = control.keeper.current().gaps;
         state.first = first;
         state.end = end;
         StateFiles.write(saved, state, files);
@@ -124,6 +126,23 @@ public final class SavedTail {
             }
             files.force(to, target);
         }
+    }
+
+    /** Moves the segments and signatures of a range from one journal to another, durably. */
+    public static void move(final Path from, final Path to, final long first, final long end, final StoreFiles files)
+            throws IOException {
+        for (final String prefix : List.of(SegmentFiles.PREFIX, SegmentFiles.HEADS_PREFIX)) {
+            for (final long number : SegmentFiles.list(from, prefix)) {
+                if (number >= first && number < end) {
+                    Files.move(
+                            SegmentFiles.path(from, prefix, number),
+                            SegmentFiles.path(to, prefix, number),
+                            StandardCopyOption.ATOMIC_MOVE);
+                }
+            }
+        }
+        files.forceDirectory(to);
+        files.forceDirectory(from);
     }
 
     /** Deletes a saved journal that has no frames of its own. It need not exist. */

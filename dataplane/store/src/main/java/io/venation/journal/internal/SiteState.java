@@ -61,8 +61,7 @@ public final class SiteState {
     /** That of the next segment. All segments have its layout and its content. */
     public SegmentFormat format = SegmentFormat.PACKED_BYTES;
 
-    /** While the frames around a gap are written again: the sequence after them. Otherwise 0. */
-    public long refillEnd;
+    public RecordedGaps gaps = RecordedGaps.NONE;
 
     /** See {@code JournalControl.requireSites}. */
     public int requiredSites;
@@ -209,7 +208,7 @@ public final class SiteState {
         Fields.writePosition(out, end);
         out.writeByte(format.version);
         out.writeByte(format.contentCode());
-        out.writeLong(refillEnd);
+        gaps.write(out);
         lineage.write(out);
         if (Fields.writePresence(out, role.fence())) {
             role.fence().write(out);
@@ -253,7 +252,7 @@ public final class SiteState {
         state.first = in.readLong();
         state.end = Fields.readPosition(in);
         state.format = SegmentFormat.of(in.readUnsignedByte(), in.readUnsignedByte());
-        state.refillEnd = in.readLong();
+        state.gaps = RecordedGaps.read(in);
         state.lineage = Lineage.read(in);
         state.role = SiteRole.of(
                 isCopy,

@@ -30,7 +30,7 @@ public record StreamEpoch(
         TAKE_OVER(2),
         /** Only the history has recorded this take-over, as in release 0.1.1. Its parent is a guess. */
         OLD_TAKE_OVER(3),
-        /** The original has replaced lost frames. */
+        /** The original has replaced lost frames, in a release up to 0.3.0. */
         GAP(4);
 
         final int code;

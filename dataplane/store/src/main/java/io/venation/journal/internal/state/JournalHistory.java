@@ -19,8 +19,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class JournalHistory {
     public static final JournalHistory EMPTY = new JournalHistory(List.of());
 
-    /** The first removed message of a fork that keeps all numbers, because it only records a gap. */
-    public static final long NO_MESSAGE = Long.MAX_VALUE;
+    /** The first removed message of a stored fork that has kept all numbers. */
+    private static final long NO_MESSAGE = Long.MAX_VALUE;
 
     /** A source must not fill the disk with records. */
     private static final int TAKE_OVER_LIMIT = 1_024;

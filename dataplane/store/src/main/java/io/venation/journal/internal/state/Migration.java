@@ -34,7 +34,7 @@ import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 
 /**
- * Converts the journals of releases up to 0.3.0. No other class knows their forms: a state of version 1 or none, the file {@code history},
+ * Converts the journals of earlier releases. No other class knows their forms: a state of version 1 or 2 or none, the file {@code history},
  * a control file with the role, the first frame and the format, and the files {@code gap-N} of holes.
  *
  * <p>The conversion only reads, so it also serves a read-only file system and a full disk. The first write of the state stores its result,
@@ -44,6 +44,10 @@ import java.util.zip.CRC32C;
 public final class Migration {
     private static final String HISTORY = "history";
     private static final int HISTORY_LIMIT = 16 << 20;
+
+    /** In a state of version 2, the end of a refill takes the place of the gaps. */
+    private static final int REFILL_OFFSET = 113;
+
     private static final String HOLE_PREFIX = "gap-";
 
     // offsets in the old control file
@@ -76,8 +80,30 @@ public final class Migration {
     }
 
     /** Returns the state of a journal, or null if there is none. The content of its old state is null if it has no valid one. */
-    static SiteState read(final Path directory, final byte[] content, final long commit) throws IOException {
+    static SiteState read(final Path directory, final int version, final byte[] content, final long commit)
+            throws IOException {
+        if (version == 2) {
+            final ByteBuffer old = ByteBuffer.wrap(content);
+            final ByteBuffer current = ByteBuffer.allocate(content.length)
+                    .put(old.slice(0, REFILL_OFFSET))
+                    .put((byte) 0)
+                    .put(old.position(REFILL_OFFSET + Long.BYTES));
+            return withRefill(SiteState.read(Fields.decoder(current.array()), commit), old.getLong(REFILL_OFFSET));
+        }
         return Files.isDirectory(directory) ? new Migration(directory).convert(content, commit) : null;
+    }
+
+    /** The earlier {@code link gap} has moved frames to a tail, and appended them again. Until it had finished, they count as missing. */
+    private static SiteState withRefill(final SiteState state, final long refillEnd) {
+        state.end = refillEnd > 0 ? new ChainPosition(refillEnd, SegmentHeader.NO_HEAD) : state.end;
+        return state;
+    }
+
+    /** Returns whether the last tail belongs to such a {@code link gap}, and must return into the journal. */
+    public static boolean needsLastTail(final SiteState state) {
+        return state.epoch().cause() == StreamEpoch.Cause.GAP
+                && state.end.sequence() > 0
+                && state.end.chainHead().equals(SegmentHeader.NO_HEAD);
     }
 
     /** Removes the last old file, after the state has become durable. */
@@ -187,7 +213,7 @@ public final class Migration {
         state.first = first;
         state.end = end;
         state.format = hasMessages ? SegmentFormat.PACKED_MESSAGES : SegmentFormat.PACKED_BYTES;
-        state.refillEnd = refillEnd;
+        withRefill(state, refillEnd);
         state.lineage = lineage;
         if (in.readBoolean()) { // with the id of the present epoch, it is only the outcome of a command
             final UUID request = Fields.readId(in);

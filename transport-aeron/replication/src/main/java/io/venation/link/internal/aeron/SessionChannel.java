@@ -3,6 +3,7 @@ package io.venation.link.internal.aeron;
 import io.aeron.Publication;
 import io.venation.aeron.internal.path.LineStatus;
 import io.venation.link.internal.wire.Channel;
+import io.venation.message.internal.Delivery;
 import io.venation.session.PathStatus;
 import io.venation.session.Session;
 import io.venation.session.SessionContext;

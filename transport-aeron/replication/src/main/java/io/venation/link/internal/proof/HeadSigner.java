@@ -6,13 +6,13 @@ import io.venation.internal.codec.session.FailureCode;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.JournalChain;
 import io.venation.journal.internal.JournalCheck;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.merkle.MerkleHasher;
 import io.venation.merkle.TreeHead;
 import io.venation.merkle.internal.CompactRange;
 import io.venation.receipt.Digest;
-import io.venation.receipt.internal.ReceiptChain;
 import io.venation.receipt.internal.ReceiptIds;
 import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.security.KeyDirectory;
@@ -66,7 +66,7 @@ public final class HeadSigner implements AutoCloseable {
     private final Executor worker;
     private final JournalReader reader;
     private final ReceiptIds receiptIds;
-    private final ReceiptChain chain;
+    private final JournalChain chain;
     private final MerkleHasher hasher;
     private final byte[] id = new byte[ReceiptLayout.DIGEST_LENGTH];
 
@@ -133,7 +133,7 @@ public final class HeadSigner implements AutoCloseable {
         this.log = log;
         reader = new JournalReader(directory, control, kernels);
         receiptIds = new ReceiptIds(kernels);
-        chain = new ReceiptChain(kernels);
+        chain = new JournalChain(kernels, control::state);
         hasher = new MerkleHasher(control.header().suite().digestAlgorithm());
         checkedNs = clock.nanoTime() - INTERVAL_NS;
         restUntilNs = checkedNs;
@@ -384,13 +384,13 @@ public final class HeadSigner implements AutoCloseable {
             return;
         }
         final long ids = receiptIds.compute(reader.receipts(), ReceiptLayout.LENGTH, count);
-        chain.appendIds(ids, count);
+        chain.appendWithIds(reader.receipts(), ids, count);
         for (int i = 0; i < count; i++) {
             OffHeap.get(ids + (long) i * id.length, id, 0, id.length);
             tree.append(hasher.leaf(id));
         }
         if (chain.length() == goal.sequence()) {
-            if (Digest.read(chain.head(), 0).equals(goal.chainHead())) {
+            if (chain.head().equals(goal.chainHead())) {
                 sign();
             } else {
                 reportDamage();

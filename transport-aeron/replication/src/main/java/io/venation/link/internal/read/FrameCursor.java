@@ -5,13 +5,13 @@ import io.venation.hashing.FrameKernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.internal.GapMarker;
+import io.venation.journal.internal.JournalChain;
 import io.venation.journal.internal.ReadPosition;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SharedPosition;
 import io.venation.journal.internal.StreamContent;
 import io.venation.receipt.Digest;
-import io.venation.receipt.internal.ReceiptChain;
 import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
 import io.venation.seal.RejectReason;
@@ -43,7 +43,7 @@ public final class FrameCursor implements AutoCloseable {
     private final JournalReader journal;
     private final FrameVerifier verifier;
     /** Contains the receipts of the verified frames if its length is {@link #next} at the end of a batch. */
-    private final ReceiptChain chain;
+    private final JournalChain chain;
 
     private final byte[] head = new byte[ReceiptLayout.DIGEST_LENGTH];
     private final byte[] endHead = new byte[ReceiptLayout.DIGEST_LENGTH];
@@ -83,7 +83,7 @@ public final class FrameCursor implements AutoCloseable {
         limit = new ReadLimit(directory, control);
         journal = new JournalReader(directory, control, kernels);
         verifier = new FrameVerifier(kernels, control.header().suite());
-        chain = new ReceiptChain(kernels);
+        chain = new JournalChain(kernels, control::state);
     }
 
     /** Returns how many verified frames are in memory from {@link #next()} on, {@link JournalReader#NOT_KEPT}, {@link #DAMAGED} or {@link #REWOUND}. */
@@ -142,7 +142,7 @@ public final class FrameCursor implements AutoCloseable {
             chain.append(journal.receipts(), ReceiptLayout.LENGTH, count);
             count = chain.length() < next ? journal.readReceipts(chain.length(), next) : 0;
         }
-        if (!Digest.read(chain.head(), 0).equals(recordedHead) && (!areValid(first) || isRewound())) {
+        if (!chain.head().equals(recordedHead) && (!areValid(first) || isRewound())) {
             chain.reset(0, SegmentHeader.NO_HEAD);
         }
     }
@@ -189,7 +189,7 @@ public final class FrameCursor implements AutoCloseable {
         final long good = verifier.verify(journal.address(), SealedFrameLayout.LENGTH, count, next, true);
         final int validCount = Long.numberOfTrailingZeros(~good);
         final int goodCount = countBeforeMarker(validCount);
-        if (goodCount == 0 && validCount > 0) {
+        if (goodCount == 0 && (validCount > 0 || control.state().gaps.contains(next))) {
             return JournalReader.NOT_KEPT;
         }
         if (goodCount == 0) {
@@ -227,7 +227,7 @@ public final class FrameCursor implements AutoCloseable {
 
     /** Compares the receipts of the delivered frames with a recorded head. After skipped frames, the chain continues there. */
     private void requireLengths(final byte[] recordedHead) throws StoreException {
-        chain.head(head, 0);
+        chain.head(head);
         final boolean isContinuous = chain.length() == next;
         final boolean isRecorded = Arrays.equals(head, recordedHead);
         if (!isContinuous || !isRecorded) {
@@ -235,7 +235,7 @@ public final class FrameCursor implements AutoCloseable {
         }
         final long first = compared;
         compared = next;
-        if (isContinuous && !isRecorded) {
+        if (isContinuous && !isRecorded && !control.state().gaps.isUnchained(next)) {
             control.damaged(first);
             throw new StoreException(
                     directory,

@@ -6,6 +6,7 @@ import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.link.Compression;
+import io.venation.message.internal.BlockLayout;
 import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.StreamEnd;
 import io.venation.seal.FrameVerifier;
@@ -110,9 +111,9 @@ public final class MessageSearch implements AutoCloseable {
         return Math.min(start, Math.max(first, control.first()));
     }
 
-    /** Returns whether a frame cannot be read, although the journal has had it and the retention has not deleted it. */
+    /** Returns whether a frame cannot be read, although the journal has had it and neither the retention nor a gap has given it up. */
     public boolean isMissing(final long sequence) throws IOException {
-        return sequence >= control.first() && !journal.readIntact(sequence);
+        return sequence >= control.first() && journal.validEnd(sequence, sequence + 1) == sequence;
     }
 
     /** Returns the first intact frame of a range, or its end. */
@@ -141,6 +142,11 @@ public final class MessageSearch implements AutoCloseable {
         if (end.sequence() == next) {
             return end;
         }
+        if (next > control.first()
+                && control.state().gaps.contains(next - 1)) { // skips each number that the lost frames could hold
+            final long most = control.hasBlocks() ? BlockLayout.COUNT_LIMIT : MessageLayout.COUNT_LIMIT;
+            return new StreamEnd(next, end.number() + (next - end.sequence()) * most, end.position(), end.timeMs());
+        }
         final String problem = "the number of the next message is unknown, because the last frame, " + (next - 1);
         if (next == control.first()) {
             throw new StoreException(
@@ -152,7 +158,7 @@ public final class MessageSearch implements AutoCloseable {
         throw new StoreException(directory, problem + ", is damaged. Repair it: venation link verify " + directory);
     }
 
-    /** Returns the level of compression of the last writer, or {@link #NO_BLOCKS}. Notes and the markers of gaps do not tell it. */
+    /** Returns the level of compression of the last writer, or {@link #NO_BLOCKS}. Notes do not tell it. */
     public int lastLevel() throws IOException {
         if (!control.hasBlocks()) {
             return NO_BLOCKS;

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 
 /**
  * Names consecutive frames that a journal must have, and that are damaged or missing. Frames that the retention has deleted or
- * that a recorded gap has replaced do not count: no repair brings them back.
+ * that a recorded gap has given up do not count: no repair brings them back.
  *
  * @param first sequence of the first one.
  * @param end   sequence after the last one.

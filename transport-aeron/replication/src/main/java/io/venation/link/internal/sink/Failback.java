@@ -262,12 +262,14 @@ final class Failback {
                         : "");
     }
 
-    /** Returns whether only damage makes this copy differ: a damaged receipt, or an older file with the frames of a former rewind. */
+    /** Returns whether only damage makes this copy differ: a damaged or lost receipt, or an older file with the frames of a former rewind. */
     private boolean isDamagedCopy(final long fork) throws IOException {
         final JournalControl control = stream.journal().control();
         try (JournalCheck check = new JournalCheck(stream.directory, control, kernels)) {
             return control.isCopy()
                     && (check.find(fork) == 0
+                            || reply.gaps().reaches(fork)
+                            || control.state().gaps.reaches(fork)
                             || precedesOlderFile(fork, control, check)
                             || JournalFork.list(stream.directory).stream()
                                     .anyMatch(former -> former.sequence() == fork));

@@ -61,8 +61,7 @@ final class Pipeline {
 
     /** Verifies frames in this thread, and returns how many are good. {@link #requireGood} must follow. */
     int verify(final FrameVerifier verifier, final long address, final int count) {
-        final int goodCount = Long.numberOfTrailingZeros(
-                ~verifier.verify(address, SealedFrameLayout.STRIDE, count, journal.next(), true));
+        final int goodCount = Run.validCount(verifier, journal, address, journal.next(), count);
         FrameInput.count(env.totals(), verifier, count, goodCount);
         return goodCount;
     }

@@ -70,11 +70,22 @@ final class Run {
         if (!isVerified) {
             isVerified = true;
             try {
-                goodCount = Long.numberOfTrailingZeros(~verifier.verify(address, STRIDE, count, first, true));
+                goodCount = validCount(verifier, journal, address, first, count);
             } catch (final RuntimeException | Error e) {
                 failure = e;
             }
         }
+    }
+
+    /** Returns how many of some frames precede the first one that is neither intact nor given up. */
+    static int validCount(
+            final FrameVerifier verifier,
+            final FrameJournal journal,
+            final long address,
+            final long first,
+            final int count) {
+        final long good = verifier.verify(address, STRIDE, count, first, true);
+        return Long.numberOfTrailingZeros(~journal.control().state().gaps.admit(good, address, STRIDE, count, first));
     }
 
     private void write() {

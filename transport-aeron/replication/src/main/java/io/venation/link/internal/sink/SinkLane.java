@@ -382,6 +382,7 @@ final class SinkLane extends Lane {
             failback.requireNoFork();
         }
         failback.follow();
+        stream.adopt(reply.gaps());
         final OwnSite own = stream.peers().own;
         own.follow(source, reply);
         // A repair without a proof must not change frames for which this site vouches.

@@ -6,9 +6,11 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.journal.internal.ChainPosition;
+import io.venation.journal.internal.JournalChain;
 import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Members;
+import io.venation.journal.internal.RecordedGaps;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
 import io.venation.link.internal.Environment;
@@ -22,7 +24,6 @@ import io.venation.link.internal.wire.Provenance;
 import io.venation.link.internal.wire.RefusedDatagrams;
 import io.venation.link.internal.wire.SiteFacts;
 import io.venation.receipt.Digest;
-import io.venation.receipt.internal.ReceiptChain;
 import io.venation.seal.FrameVerifier;
 import io.venation.session.SessionException;
 import io.venation.store.StoreException;
@@ -198,15 +199,29 @@ public final class SinkStream implements AutoCloseable {
         pipeline.append(address, count);
     }
 
+    /** Takes the gaps of the source. An original keeps its own, and adds those among the frames that it has lost. */
+    void adopt(final RecordedGaps ofSource) throws IOException {
+        RecordedGaps gaps =
+                journal.control().isCopy() ? ofSource : journal.control().state().gaps;
+        for (final RecordedGaps.Gap gap : ofSource.gaps()) {
+            if (gap.end() > journal.next() && !gaps.gaps().contains(gap)) {
+                gaps = gaps.with(gap, journal.control().first());
+            }
+        }
+        if (gaps.gaps().size() <= RecordedGaps.LIMIT) {
+            journal.adopt(gaps);
+        }
+    }
+
     /** A clone of this original has the same epoch, but other frames. Only the chain head at the recorded end shows that. */
     private void requireLostFrames(final long address, final int count) {
         final ChainPosition end = journal.control().state().end;
         final long missing = end.sequence() - journal.next();
         if (missing > 0 && missing <= count) {
-            final ReceiptChain chain = new ReceiptChain(env.kernels());
+            final JournalChain chain = new JournalChain(env.kernels(), journal.control()::state);
             chain.reset(journal.next(), journal.chainHead());
             chain.append(address + SealedFrameLayout.RECEIPT_OFFSET, SealedFrameLayout.STRIDE, (int) missing);
-            if (!Digest.read(chain.head(), 0).equals(end.chainHead())) {
+            if (!chain.head().equals(end.chainHead())) {
                 throw giveUp(directory + " has lost frames before frame " + end.sequence()
                         + ", and its peer has others in their place. To copy that peer, choose a new directory");
             }

@@ -10,6 +10,7 @@ import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.RecordedGaps;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
@@ -49,6 +50,7 @@ final class Comparison implements AutoCloseable {
     private final Lane lane;
     private final JournalControl control;
     private final long generation;
+    private final RecordedGaps gaps;
     private final SiteFacts own;
     private JournalReader reader;
     private long requested = NONE;
@@ -67,6 +69,7 @@ final class Comparison implements AutoCloseable {
         control = stream.control;
         peer = stream.peers.named(name);
         generation = stream.generation();
+        gaps = control.state().gaps;
         epochId = control.state().epoch().id();
         own = stream.peers.own.facts();
         reader = stream.newReader();
@@ -87,9 +90,8 @@ final class Comparison implements AutoCloseable {
         if (!control.state().epoch().id().equals(epochId)) {
             throw new SessionException("the source has entered another epoch");
         }
-        // The new epoch appears before the old frames vanish. A sink that has them must not enter it.
-        if (control.state().refillEnd > 0) {
-            throw new SessionException("`venation link gap` has not finished at the source");
+        if (!control.state().gaps.equals(gaps)) {
+            throw new SessionException("the gaps of the source have changed");
         }
     }
 
@@ -138,7 +140,7 @@ final class Comparison implements AutoCloseable {
             return null;
         }
         if (head != null && !isSame) {
-            if (isOwnEpoch) {
+            if (isOwnEpoch && !gaps.reaches(next - 1)) {
                 peer.alert(Alert.ROLLED_BACK);
             }
             return differs;
@@ -187,6 +189,7 @@ final class Comparison implements AutoCloseable {
         final byte[] streamName = LinkProtocol.bytes(stream.name);
         final byte[] lineage = LinkProtocol.bytes(control.state().lineage);
         final byte[] site = Fields.encode(own::write);
+        final byte[] lost = Fields.encode(gaps::write);
         final long messageCount = stream.messageCount();
         lane.begin(new FollowReplyEncoder())
                 .result(verdict.result())
@@ -202,7 +205,8 @@ final class Comparison implements AutoCloseable {
                 .isOriginal(LinkProtocol.flag(!control.isCopy()))
                 .putStream(streamName, 0, streamName.length)
                 .putLineage(lineage, 0, lineage.length)
-                .putSite(site, 0, site.length);
+                .putSite(site, 0, site.length)
+                .putGaps(lost, 0, lost.length);
         lane.send();
     }
 

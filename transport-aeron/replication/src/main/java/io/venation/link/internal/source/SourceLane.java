@@ -133,7 +133,8 @@ final class SourceLane extends Lane {
         reply.result(FollowResult.NO_STREAM)
                 .putStream(names, 0, names.length)
                 .putLineage(names, 0, 0)
-                .putSite(names, 0, 0);
+                .putSite(names, 0, 0)
+                .putGaps(names, 0, 0);
         send();
         state = State.DECLINED;
         return 1;

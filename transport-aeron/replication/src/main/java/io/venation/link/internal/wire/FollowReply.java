@@ -5,6 +5,7 @@ import io.venation.internal.codec.link.FollowReplyDecoder;
 import io.venation.internal.codec.link.FollowResult;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.RecordedGaps;
 import io.venation.journal.internal.StreamContent;
 import io.venation.receipt.Digest;
 import java.util.UUID;
@@ -14,6 +15,7 @@ public record FollowReply(
         FollowResult result,
         Lineage lineage,
         SiteFacts site,
+        RecordedGaps gaps,
         UUID streamId,
         int suite,
         int segmentFrames,
@@ -30,6 +32,7 @@ public record FollowReply(
                 message.result(),
                 LinkProtocol.decode(message.lineageLength(), message::getLineage, Lineage::read),
                 LinkProtocol.decode(message.siteLength(), message::getSite, SiteFacts::read),
+                LinkProtocol.decode(message.gapsLength(), message::getGaps, RecordedGaps::read),
                 LinkProtocol.id(message::getStreamId),
                 message.suite(),
                 (int) message.segmentFrames(),

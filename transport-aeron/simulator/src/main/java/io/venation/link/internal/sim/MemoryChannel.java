@@ -9,6 +9,7 @@ import io.venation.internal.codec.session.MessageHeaderDecoder;
 import io.venation.internal.codec.session.MessageHeaderEncoder;
 import io.venation.link.internal.wire.Channel;
 import io.venation.link.internal.wire.LinkProtocol;
+import io.venation.message.internal.Delivery;
 import io.venation.session.ControlWriter;
 import io.venation.session.PathStatus;
 import io.venation.session.Session;

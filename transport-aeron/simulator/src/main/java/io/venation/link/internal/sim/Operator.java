@@ -288,7 +288,6 @@ final class Operator {
         original.stop(WriterProgram.class);
         final String repairable = Streams.repairable(world, original);
         final boolean isForced = original.advises("or the site is lost, add --force");
-        world.roles.allowEpoch(original);
         final boolean isRecorded = !original.isLocked()
                 && Command.run(
                         world,

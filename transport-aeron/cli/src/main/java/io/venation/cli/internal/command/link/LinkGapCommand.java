@@ -74,20 +74,19 @@ public final class LinkGapCommand extends StorageCommand {
         return all;
     }
 
-    /** Contains replaced frames and, unless they belong to a byte stream, their messages. */
+    /** Contains lost frames and, unless they belong to a byte stream, their messages. */
     private record Range(long first, long next, Long firstMessage, Long nextMessage) {}
 
-    /** Returns replaced frames, and prints them unless the output is JSON. A byte stream has no search. */
+    /** Returns lost frames, and prints them unless the output is JSON. A byte stream has no search. */
     private Range describe(final LostFrames frames, final MessageSearch search) throws IOException {
         Range lost = new Range(frames.first(), frames.end(), null, null);
         String text = range("frame", frames.first(), frames.end());
         if (search != null) {
             final long first = search.endBefore(frames.first()).number();
-            final long marked = search.endBefore(frames.end()).number();
-            final MessageSearch.Span span = search.framesOf(marked);
-            final long next = span != null && span.first() < frames.end()
-                    ? search.frameFrom(marked).wholeNumber()
-                    : marked; // it began in a lost frame
+            final MessageSearch.Frame after = search.frameFrom(first);
+            final long next = after == null
+                    ? first
+                    : after.firstSequence() < frames.end() ? after.wholeNumber() : after.firstNumber();
             lost = new Range(frames.first(), frames.end(), first, next);
             text += next > first ? ", with " + range("message number", first, next) : "";
         }

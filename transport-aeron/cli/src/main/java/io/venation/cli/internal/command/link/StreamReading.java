@@ -49,10 +49,11 @@ sealed interface StreamReading extends AutoCloseable permits ByteReading, Messag
             }
             final boolean isRecorded = sequence >= control.first()
                     && !Expiry.hides(control, position)
-                    && control.state().lineage.epochs().stream()
-                            .anyMatch(epoch -> epoch.cause() == StreamEpoch.Cause.GAP
-                                    && epoch.sequence() <= sequence
-                                    && epoch.sequence() >= control.first());
+                    && (control.state().gaps.gaps().stream().anyMatch(gap -> gap.end() > control.first())
+                            || control.state().lineage.epochs().stream()
+                                    .anyMatch(epoch -> epoch.cause() == StreamEpoch.Cause.GAP
+                                            && epoch.sequence() <= sequence
+                                            && epoch.sequence() >= control.first()));
             return isRecorded ? " are missing: `venation link gap` has given them up" : " are not in the journal";
         }
     }

@@ -60,7 +60,7 @@ final class LinkAdviceTest {
         assertContains(
                 write.equals("write") ? "given up: frame 1\n" : "given up: frame 1, with message number 1\n",
                 gap.out());
-        assertEquals(List.of(Map.of("epoch", 1, "first", 1)), site.status().get("recorded_gaps"));
+        assertEquals(List.of(Map.of("epoch", 0, "first", 1)), site.status().get("recorded_gaps"));
         assertEquals(List.of(), site.status().get("warnings"));
 
         final String skip = site.error("read --consumer app");
