@@ -613,20 +613,24 @@ public final class JournalControl implements JournalView, AutoCloseable {
                 StoreFiles.PLAIN);
     }
 
+    /** Returns the end of the frames that are durable here, and at the sites that {@link #requireSites} names. It is 0 during a rewind. */
+    long safeEnd() {
+        final SiteState state = state();
+        final long durable = hints.isRewinding() ? 0 : durable();
+        return isCopy()
+                ? durable
+                : Math.min(
+                        durable,
+                        Watermark.confirmed(
+                                this, state, state.countedSites(), state.epoch().id()));
+    }
+
     /**
-     * Returns the end of the frames that may be deleted, see {@link #requireSites}. A writer of messages needs the last one. In a journal
-     * with blocks, it finds the sequences of producers in as many frames as a segment has.
+     * Returns the end of the frames that may be deleted. A writer of messages needs the last one. In a journal with blocks, it finds the
+     * sequences of producers in as many frames as a segment has.
      */
     long deletable() {
-        final SiteState state = state();
-        final int count = state.countedSites();
-        final long last = hints.isRewinding() ? 0 : durable() - 1;
-        final long end = isCopy()
-                ? last
-                : Math.min(
-                        last,
-                        Watermark.confirmed(this, state, count, state.epoch().id()));
-        return hasBlocks() ? end - header().segmentFrames() : end;
+        return Math.min(durable() - 1, safeEnd()) - (hasBlocks() ? header().segmentFrames() : 0);
     }
 
     /** Unmaps the file. */

@@ -1,5 +1,7 @@
 package io.venation.journal;
 
+import io.venation.journal.internal.Carry;
+import io.venation.journal.internal.Expiry;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.PaddedSegment;
 import io.venation.journal.internal.SegmentFiles;
@@ -129,9 +131,14 @@ public record Retention(long bytes, long ageMs) {
         final int excessCount = excessCount(directory, control, segments, bytes);
         final SiteState.Hold hold = control.state().hold;
         final int unheldCount = excessCount(directory, control, segments, hold.bytes());
-        for (int i = 0; i < segments.length - 1 && segments[i + 1] <= control.deletable(); i++) {
+        for (int i = 0; i < segments.length - 1; i++) {
+            final Carry carry = Expiry.end(control) == 0 ? null : Carry.at(directory, control, segments[i + 1]);
+            if (segments[i + 1] > control.deletable() && (carry == null || carry.end() > control.safeEnd())) {
+                break;
+            }
             final Path path = SegmentFiles.path(directory, segments[i]);
-            final boolean isOld = timeMs - SegmentFiles.modifiedMs(directory, segments[i]) > ageMs;
+            final long idleMs = carry == null ? 0 : carry.idleMs(); // its fillers do not make a segment younger
+            final boolean isOld = timeMs - SegmentFiles.modifiedMs(directory, segments[i]) + idleMs > ageMs;
             if (!isOld && i >= excessCount && !precedes(directory, control, segments[i + 1], start)) {
                 break;
             }

@@ -4,6 +4,7 @@ import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.internal.CallGate;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.Carry;
 import io.venation.journal.internal.Expiry;
 import io.venation.journal.internal.StreamContent;
 import io.venation.link.internal.ZstdCodec;
@@ -17,6 +18,7 @@ import io.venation.message.MessageHeader;
 import io.venation.message.MessageLimits;
 import io.venation.message.MessageLoss;
 import io.venation.message.internal.BlockReader;
+import io.venation.message.internal.CarryLayout;
 import io.venation.message.internal.Delivery;
 import io.venation.message.internal.MessageDecoder;
 import io.venation.message.internal.MessageLayout;
@@ -259,7 +261,7 @@ public final class LinkMessageReader implements AutoCloseable {
         }
         if (NoteLayout.isNote(frame, frames.receiptAddress()) && MessageLayout.firstNumber(frame) == next()) {
             report(NoteSearch.decode(frame));
-        } else {
+        } else if (MessageLayout.firstNumber(frame) != next() || !CarryLayout.isEmpty(frame, frames.receiptAddress())) {
             isInFrame = !decoder.decode(frame, frames.receiptAddress());
         }
         if (loss != null) {
@@ -341,6 +343,14 @@ public final class LinkMessageReader implements AutoCloseable {
 
     /** An obstacle does not count if it concerns only a message that a killed writer has left unfinished, or a note. */
     private int bypass(final int code) throws IOException {
+        final long first = control().first();
+        final Carry carry = frames.next() < first ? Carry.at(directory, control(), first) : null;
+        if (carry != null
+                && carry.number() == next()) { // the retention has deleted only fillers after the last message
+            restart(next());
+            frames.moveTo(first);
+            return 1;
+        }
         try (MessageSearch search = search()) {
             final MessageSearch.Span span = search.framesOf(next());
             if (span != null && span.first() > frames.next()) {

@@ -6,6 +6,7 @@ import io.venation.frame.LatticeFrame;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.internal.DirectMemory;
 import io.venation.seal.internal.FrameSealer;
+import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -14,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>One thread at a time. Allocates nothing after construction, except through its {@link BlockWriter}.
  */
-public final class MessageEncoder {
+public final class MessageEncoder implements AutoCloseable {
     /** The largest number of frames in a batch. They fill all lanes of a kernel. */
     public static final int BATCH_LIMIT = 16;
 
@@ -25,6 +26,11 @@ public final class MessageEncoder {
     static final long ENTRIES_AS_POSITION = -4;
 
     static final int ENTRIES_OFFSET = Long.BYTES + Integer.BYTES;
+
+    /** Takes the place of a position. The bytes are an {@link #endRequest}. */
+    static final long END_AS_POSITION = -5;
+
+    private static final int END_DATA_OFFSET = 2 * Long.BYTES;
 
     /** With fewer free frames, a block would be too short to compress well. */
     private static final int LEAST_BLOCK_FRAMES = 6;
@@ -52,6 +58,9 @@ public final class MessageEncoder {
     private int packedLength;
     /** The length of the last frame's payload if it is only the start of a message that never ends; otherwise 0. */
     private int markerLength;
+
+    /** Whether {@link #addEnd} has begun, and not finished. */
+    private boolean isEnding;
 
     /** Creates an encoder that continues a stream. */
     public MessageEncoder(final FrameSealer sealer, final StreamEnd end) {
@@ -85,6 +94,9 @@ public final class MessageEncoder {
         if (attached == LEVEL_AS_POSITION) {
             endBlock();
             return beginMarker(blockMagic(), MessageLayout.FRAGMENT_OFFSET);
+        }
+        if (attached == END_AS_POSITION) {
+            return addEnd(buffer, offset, length);
         }
         if (blocks != null) {
             return addToBlock(buffer, offset, length, attached);
@@ -221,6 +233,57 @@ public final class MessageEncoder {
         return true;
     }
 
+    /**
+     * Returns a request to end a segment early.
+     *
+     * @param sequence   of the next frame. If the stream has continued meanwhile, the encoder drops the request.
+     * @param lastTimeMs of the last message.
+     * @param data       of the {@linkplain CarryLayout carry}.
+     */
+    public static byte[] endRequest(final long sequence, final long lastTimeMs, final byte[] data) {
+        return ByteBuffer.allocate(END_DATA_OFFSET + data.length)
+                .order(LITTLE_ENDIAN)
+                .putLong(sequence)
+                .putLong(lastTimeMs)
+                .put(data)
+                .array();
+    }
+
+    /**
+     * Fills the segment, and begins the next one with a carry. Another carry precedes the fillers, so that an interruption leaves the data
+     * among the last frames. Returns as {@link #add} does.
+     */
+    public boolean addEnd(final DirectBuffer request, final int offset, final int length) {
+        endBlock();
+        final long first = request.getLong(offset, LITTLE_ENDIAN);
+        isEnding |= sequence + frameCount == first;
+        final int count = Math.max(1, Math.ceilDiv(length - END_DATA_OFFSET, CarryLayout.DATA_LIMIT));
+        final long next =
+                first % segmentFrames == 0 ? first : Math.ceilDiv(first + count, segmentFrames) * segmentFrames;
+        final int magic = blocks == null ? MessageLayout.MAGIC | MessageLayout.FRAGMENT_FLAG : blockMagic();
+        for (long present = sequence + frameCount; isEnding && present < next + count; present++) {
+            final int index = (int) (present - (present < next ? first : next));
+            final int start = END_DATA_OFFSET + Math.min(index, count) * CarryLayout.DATA_LIMIT;
+            final int dataLength = Math.min(CarryLayout.DATA_LIMIT, length - start);
+            if (!beginMarker(
+                    magic, index < count ? CarryLayout.DATA_OFFSET + dataLength : MessageLayout.FRAGMENT_OFFSET)) {
+                return false;
+            }
+            if (index < count) {
+                final int frame = frameOffset(frameCount - 1);
+                CarryLayout.write(
+                        frames.addressOffset() + frame,
+                        index,
+                        count,
+                        request.getLong(offset + Long.BYTES, LITTLE_ENDIAN),
+                        dataLength);
+                frames.putBytes(frame + CarryLayout.DATA_OFFSET, request, offset + start, dataLength);
+            }
+        }
+        isEnding = false;
+        return true;
+    }
+
     /** Begins a message or a block that never ends. Its frame has zeros after the payload. */
     private boolean beginMarker(final int magic, final int payloadLength) {
         if (!beginFrame(magic)) {
@@ -298,7 +361,8 @@ public final class MessageEncoder {
     }
 
     /** Frees the batch. Idempotent. */
-    void close() {
+    @Override
+    public void close() {
         DirectMemory.free(frames);
         if (blocks != null) {
             blocks.close();

@@ -163,6 +163,11 @@ public final class MessageSender {
         return enqueue(new UnsafeBuffer(body), 0, body.length, NoteLayout.AS_POSITION);
     }
 
+    /** Offers an {@linkplain MessageEncoder#endRequest early end} of a journal's segment, with the results of {@link #offer}. */
+    public long offerEnd(final byte[] request) {
+        return enqueue(new UnsafeBuffer(request), 0, request.length, MessageEncoder.END_AS_POSITION);
+    }
+
     /** Offers a frame that records the level of the encoder's blocks, with the results of {@link #offer}. */
     public long offerLevel() {
         return enqueue(new UnsafeBuffer(new byte[0]), 0, 0, MessageEncoder.LEVEL_AS_POSITION);

@@ -42,9 +42,22 @@ final class Annotations {
     }
 
     void addEarlierBatch(final ProducerBatch batch, final long firstNumber) {
+        earlierBatch(batch, firstNumber);
+        entries.annotate(fields, LENGTH);
+    }
+
+    /** Returns the bytes of such an annotation, which are valid until the next call. */
+    byte[] earlierBatch(final ProducerBatch batch, final long firstNumber) {
         put(EARLIER_BATCH, batch);
         fields.putLong(NUMBER_OFFSET, firstNumber, LITTLE_ENDIAN);
-        entries.annotate(fields, LENGTH);
+        return fields.byteArray();
+    }
+
+    /** Passes each batch in adjacent results of {@link #earlierBatch}, with the number of its first message. */
+    static void earlierBatches(final DirectBuffer buffer, final ObjLongConsumer<ProducerBatch> handler) {
+        for (int offset = 0; offset + LENGTH <= buffer.capacity(); offset += LENGTH) {
+            handler.accept(batch(buffer, offset), buffer.getLong(offset + NUMBER_OFFSET, LITTLE_ENDIAN));
+        }
     }
 
     private void put(final byte type, final ProducerBatch batch) {

@@ -1,19 +1,12 @@
 package io.venation.link.internal.batch;
 
-import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
-import io.venation.link.LinkMessageReader;
-import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.write.MessageWriter;
-import io.venation.message.MessageHeader;
 import io.venation.message.MessageLimits;
 import io.venation.message.internal.BatchEntries;
 import io.venation.message.internal.MessageLayout;
-import io.venation.store.StoreException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.UUID;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -27,11 +20,11 @@ public final class BatchWriter {
     public static final int LENGTH_LIMIT = MessageLimits.DEFAULT_MAX_LENGTH - (1 << 20);
 
     /** An earlier batch of the producer is missing, or this one is older than the last five. */
-    public static final long OUT_OF_ORDER = -101;
+    public static final long OUT_OF_ORDER = Producers.OUT_OF_ORDER;
     /** The producer has written in a later epoch. */
-    public static final long OLD_EPOCH = -103;
+    public static final long OLD_EPOCH = Producers.OLD_EPOCH;
     /** A new producer must wait until another one has been idle for some minutes. */
-    public static final long TOO_MANY_PRODUCERS = -104;
+    public static final long TOO_MANY_PRODUCERS = Producers.TOO_MANY_PRODUCERS;
 
     private final MessageWriter writer;
     private final JournalControl control;
@@ -58,16 +51,16 @@ public final class BatchWriter {
         control = writer.journal.control();
         next = writer.recovered.number();
         frameCount = control.header().segmentFrames();
-        highestTimestampMs = next == 0 ? Long.MIN_VALUE : writer.recovered.timeMs();
+
         epochId = control.state().epoch().id();
         if (memory != null && memory.epochId.equals(epochId) && memory.next == next) {
             producers = memory.producers;
             highestTimestampMs = memory.highestTimestampMs;
         } else {
-            producers = new Producers();
-            if (next > 0) { // in any format, because damage of all headers hides that a journal has batches
-                recover(writer.directory);
-            }
+            final StoredProducers stored =
+                    new StoredProducers(writer.directory, control, writer.recovered, clock.nanoTime());
+            producers = stored.producers;
+            highestTimestampMs = stored.highestTimestampMs;
         }
     }
 
@@ -84,49 +77,6 @@ public final class BatchWriter {
             epochId = writer.epochId;
             next = writer.next;
             highestTimestampMs = writer.highestTimestampMs;
-        }
-    }
-
-    private void recover(final Path directory) throws IOException {
-        try (MessageSearch search = new MessageSearch(directory, control, Kernels.select());
-                LinkMessageReader reader = LinkMessageReader.open(
-                                directory, MessageLimits.of(MessageLimits.DEFAULT_MAX_LENGTH))
-                        .readUnacknowledged()
-                        .readExpired()) {
-            final long end = writer.recovered.sequence();
-            final long first = Math.max(0, end - control.header().segmentFrames());
-            for (long sequence = first; sequence < end; sequence++) {
-                if (search.isMissing(sequence)) {
-                    control.damagedAgain(sequence);
-                    throw damaged(directory, sequence);
-                }
-            }
-            reader.onGap(_ -> {});
-            reader.seek(Math.max(reader.next(), search.endBefore(first).number()));
-            while (reader.next() < next) {
-                final long number = reader.next();
-                final int result = reader.poll(this::onStored, Integer.MAX_VALUE);
-                if (reader.nextFrame() >= first && reader.isRepairable()) {
-                    throw damaged(directory, reader.nextFrame());
-                }
-                if (result <= 0 && reader.skip() == number) {
-                    break; // a recorded gap ends the stream
-                }
-            }
-        }
-    }
-
-    private static StoreException damaged(final Path directory, final long sequence) {
-        return new StoreException(
-                directory,
-                "the sequences of its producers are unknown, because frame " + sequence
-                        + " is damaged or missing. Repair it: venation link verify " + directory);
-    }
-
-    private void onStored(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header) {
-        Annotations.batches(header, (batch, number) -> producers.add(batch, number, clock.nanoTime()));
-        if (header.number() == next - 1) {
-            highestTimestampMs = annotations.highestTimestampMs(header);
         }
     }
 
@@ -152,7 +102,7 @@ public final class BatchWriter {
                 frameCount + framesOf(messages.length()) > control.header().segmentFrames() / 2;
         annotations.entries.clear();
         if (repeatsAll) {
-            producers.repeatIn(annotations);
+            producers.forEach(annotations::addEarlierBatch);
         }
         if (batch != null) {
             annotations.addBatch(batch);

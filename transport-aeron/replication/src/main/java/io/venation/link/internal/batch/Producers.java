@@ -6,11 +6,16 @@ import java.util.NavigableMap;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
 
 /** Keeps the last batches of the producers that have written most recently, and decides about their next ones. One thread at a time. */
 final class Producers {
     /** Means that a batch continues the sequence of its producer. */
     static final long NEXT = Long.MIN_VALUE;
+
+    static final long OUT_OF_ORDER = -101;
+    static final long OLD_EPOCH = -103;
+    static final long TOO_MANY_PRODUCERS = -104;
 
     static final int LIMIT = 4_096;
 
@@ -34,15 +39,15 @@ final class Producers {
     /** The one that has written last is the last. */
     private final SequencedMap<Long, Producer> byId = new LinkedHashMap<>();
 
-    /** Returns {@link #NEXT}, the first number of a batch that the stream has already, or a code of {@link BatchWriter}. */
+    /** Returns {@link #NEXT}, the first number of a batch that the stream has already, or the code of a refusal. */
     long check(final ProducerBatch batch, final boolean followsRefusal, final long nowNs) {
         final Producer producer = byId.get(batch.producerId());
         if (producer == null) {
             if (followsRefusal) {
-                return BatchWriter.OUT_OF_ORDER;
+                return OUT_OF_ORDER;
             }
             return byId.size() >= LIMIT && nowNs - byId.firstEntry().getValue().writtenNs < PROTECTED_NS
-                    ? BatchWriter.TOO_MANY_PRODUCERS
+                    ? TOO_MANY_PRODUCERS
                     : NEXT;
         }
         for (final Map.Entry<Long, ProducerBatch> known : producer.batches.entrySet()) {
@@ -52,11 +57,9 @@ final class Producers {
         }
         final ProducerBatch last = producer.last();
         if (batch.epoch() < last.epoch()) {
-            return BatchWriter.OLD_EPOCH;
+            return OLD_EPOCH;
         }
-        return batch.firstSequence() == (batch.epoch() == last.epoch() ? last.nextSequence() : 0)
-                ? NEXT
-                : BatchWriter.OUT_OF_ORDER;
+        return batch.firstSequence() == (batch.epoch() == last.epoch() ? last.nextSequence() : 0) ? NEXT : OUT_OF_ORDER;
     }
 
     /** Adds a batch of the stream. Batches can repeat, and come in any order. */
@@ -75,10 +78,8 @@ final class Producers {
         }
     }
 
-    /** Annotates all batches, in an order that {@link #add} restores. */
-    void repeatIn(final Annotations annotations) {
-        byId.values()
-                .forEach(producer ->
-                        producer.batches.forEach((number, batch) -> annotations.addEarlierBatch(batch, number)));
+    /** Passes each batch with the number of its first message, in an order that {@link #add} restores. */
+    void forEach(final ObjLongConsumer<ProducerBatch> handler) {
+        byId.values().forEach(producer -> producer.batches.forEach((number, batch) -> handler.accept(batch, number)));
     }
 }

@@ -28,6 +28,7 @@ import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.RefusedDatagrams;
 import io.venation.link.internal.wire.Report;
+import io.venation.link.internal.write.EarlyEnd;
 import io.venation.link.internal.write.Originals;
 import io.venation.receipt.Digest;
 import io.venation.session.SessionException;
@@ -61,6 +62,7 @@ public final class SourceStream implements AutoCloseable {
     private final Retention retention;
     private final Consumer<String> log;
     private final Signers signers;
+    private final EarlyEnd earlyEnd;
 
     /** When each lasting problem was last logged. */
     private final Map<String, Long> loggedNs = new HashMap<>();
@@ -123,6 +125,7 @@ public final class SourceStream implements AutoCloseable {
 
         generation = control.generation();
         timedEnd = control.written();
+        earlyEnd = new EarlyEnd(directory, control, env.clock(), env.epochClock());
         signer = signers.add(directory, control, log);
     }
 
@@ -146,6 +149,9 @@ public final class SourceStream implements AutoCloseable {
                 }
                 retention.apply(directory, control, env.epochClock().time(), TimeUnit.NANOSECONDS.toMillis(nowNs), log);
                 sites = peers.list();
+                if (earlyEnd.runWithoutWriter(env.kernels())) {
+                    report("ended the last segment early, so that the retention can delete its expired messages");
+                }
             }
         } catch (final IOException e) {
             report(e);

@@ -112,7 +112,7 @@ public abstract sealed class JournalWriter implements AutoCloseable permits Byte
     }
 
     /** Forces the new frames, and wakes the threads that wait for them. */
-    public final void commit() {
+    public void commit() {
         agent.doWork();
         tracker.onCommit(agent.isStopped());
     }

@@ -9,10 +9,7 @@ import io.venation.link.internal.ZstdCodec;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.write.WriterOptions.Owner;
 import io.venation.message.MessageLimits;
-import io.venation.message.internal.BlockWriter;
-import io.venation.message.internal.MessageEncoder;
 import io.venation.message.internal.MessageSender;
-import io.venation.seal.internal.FrameSealer;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,6 +43,7 @@ public final class MessageWriter extends JournalWriter {
     public final MessageSender sender;
     public final int maxLength;
     private final JournalOutlet outlet;
+    private final EarlyEnd earlyEnd;
 
     private boolean isDrained;
 
@@ -59,6 +57,7 @@ public final class MessageWriter extends JournalWriter {
         final FrameKernels kernels = Kernels.select();
         super(directory, StreamContent.MESSAGES, options, kernels, queue.nanoClock(), queue.epochClock());
         maxLength = queue.maxLength();
+        earlyEnd = new EarlyEnd(directory, journal.control(), queue.nanoClock(), queue.epochClock());
         try (MessageSearch search = new MessageSearch(directory, journal.control(), kernels)) {
             final int last = search.lastLevel();
             final int level = level(last, wanted);
@@ -69,16 +68,7 @@ public final class MessageWriter extends JournalWriter {
             SessionMark.endBatches(directory, recovered.number());
             requireSites();
             outlet = new JournalOutlet(journal, recovered, tracker, queue.nanoClock(), this::onWritten);
-            sender = threads.writing.add(
-                    new MessageEncoder(
-                            new FrameSealer(kernels, journal.suite(), true),
-                            recovered,
-                            journal.control().header().segmentFrames(),
-                            level == MessageSearch.NO_BLOCKS
-                                    ? null
-                                    : new BlockWriter(new ZstdCodec(), compression.level())),
-                    outlet,
-                    queue);
+            sender = threads.writing.add(EarlyEnd.encoder(journal, recovered, level, kernels), outlet, queue);
             if (level != last) {
                 sender.offerLevel(); // the queue is empty
             }
@@ -144,6 +134,19 @@ public final class MessageWriter extends JournalWriter {
     private void onWritten() {
         threads.wake();
         listener.onWritten();
+    }
+
+    @Override
+    public void commit() {
+        super.commit();
+        try {
+            final byte[] request = isClosed() ? null : earlyEnd.poll();
+            if (request != null) {
+                sender.offerEnd(request); // if the queue is full, the segment ends by itself
+            }
+        } catch (final IOException _) {
+            // the scrub reports damage, and the next force a disk that fails
+        }
     }
 
     /** Appends one batch, if the writer has no threads. Returns the number of its frames. */

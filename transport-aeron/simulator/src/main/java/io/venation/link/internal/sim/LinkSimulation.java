@@ -49,10 +49,25 @@ public final class LinkSimulation {
         }
         faults.end();
         fleet.end();
-        operator.beginHealing();
+        heal(world, operator, fleet, users, FAULTY_MS);
+        if (world.failure() == null && QuietPeriod.hasAge(operator.original())) {
+            final QuietPeriod quiet = new QuietPeriod(world, operator.original());
+            operator.beginHealing(QuietPeriod.LIMIT_MS);
+            while (world.failure() == null && !quiet.isOver()) {
+                operator.step();
+                world.step();
+            }
+            heal(world, operator, fleet, users, world.nowMs());
+        }
+    }
+
+    /** Continues until a new message has reached all sites. */
+    private static void heal(
+            final LinkWorld world, final Operator operator, final Fleet fleet, final Users users, final long startMs) {
+        operator.beginHealing(0);
         users.finish();
         while (world.failure() == null && !users.isFinished(operator.original())) {
-            if (world.nowMs() > FAULTY_MS + HEALED_LIMIT_MS) {
+            if (world.nowMs() > startMs + HEALED_LIMIT_MS) {
                 world.fail(users.missing() + ", " + HEALED_LIMIT_MS / 1_000 + " s after all faults have ended");
             }
             fleet.heal();

@@ -114,9 +114,9 @@ final class Operator {
         }
     }
 
-    /** Notes that the faults have ended. */
-    void beginHealing() {
-        remedyMs = world.nowMs() + PATIENCE_MS;
+    /** Notes that the faults have ended, and that no remedy is needed for a further time. */
+    void beginHealing(final long delayMs) {
+        remedyMs = world.nowMs() + delayMs + PATIENCE_MS;
     }
 
     private void heal() {

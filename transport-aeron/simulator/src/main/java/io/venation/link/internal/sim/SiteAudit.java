@@ -129,6 +129,7 @@ final class SiteAudit {
         final Host host = service.host;
         for (final MemoryChannel channel : service.channels) {
             final Holdings other = channel.peerHost.holdings;
+            other.rescan(); // it can just have rewound
             if (channel.hasReport()
                     && service.peers.contains(channel.peerHost)
                     && Objects.equals(other.reign, host.holdings.reign)

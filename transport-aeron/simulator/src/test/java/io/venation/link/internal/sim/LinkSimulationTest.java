@@ -306,7 +306,7 @@ final class LinkSimulationTest {
 
     @Test
     void shouldFindWriterThatLosesIdleProducers() throws ReflectiveOperationException {
-        new PlantedBug("io.venation.link.internal.batch.Producers", "repeatIn(", code -> code.return_())
+        new PlantedBug("io.venation.link.internal.batch.Producers", "forEach(", code -> code.return_())
                 .assertFound(12, "gets the answer");
     }
 
