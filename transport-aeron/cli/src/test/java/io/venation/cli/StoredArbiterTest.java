@@ -7,10 +7,14 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -45,13 +49,19 @@ final class StoredArbiterTest {
         sites.close();
     }
 
-    /** Starts an etcd that has the recorded keys and values. */
     private Etcd restoreArbiter() throws Exception {
+        return restoreArbiter(UnaryOperator.identity());
+    }
+
+    /** Starts an etcd that has the recorded keys, and their values after a change. */
+    private Etcd restoreArbiter(final UnaryOperator<byte[]> change) throws Exception {
         final Etcd etcd = new Etcd(path.resolve("etcd"), false);
         try (HttpClient client = HttpClient.newHttpClient()) {
             for (final Object entry : (List<?>) sites.recorded("record.json").get("kvs")) {
                 final Map<?, ?> fields = (Map<?, ?>) entry;
-                final String body = JSON.std.asString(Map.of("key", fields.get("key"), "value", fields.get("value")));
+                final byte[] value = change.apply(Base64.getDecoder().decode((String) fields.get("value")));
+                final String body = JSON.std.asString(Map.of(
+                        "key", fields.get("key"), "value", Base64.getEncoder().encodeToString(value)));
                 final HttpRequest put = HttpRequest.newBuilder(
                                 URI.create(etcd.url()).resolve("/v3/kv/put"))
                         .version(HttpClient.Version.HTTP_1_1)
@@ -86,6 +96,35 @@ final class StoredArbiterTest {
         }
     }
 
+    /** The set of the only row ends the record, apart from one deleted stream. */
+    private static byte[] withoutCopy(final byte[] record) {
+        final int deletedOffset = record.length - 18;
+        final ByteBuffer bytes = ByteBuffer.allocate(record.length - Long.BYTES)
+                .put(record, 0, deletedOffset - Long.BYTES)
+                .put(record, deletedOffset, 18)
+                .put(deletedOffset - 2 * Long.BYTES - 1, (byte) 1);
+        final CRC32C crc = new CRC32C();
+        crc.update(bytes.array(), 12, bytes.capacity() - 12);
+        return bytes.putInt(Long.BYTES, (int) crc.getValue()).array();
+    }
+
+    @Test
+    void shouldLeaveTheRecordToTheOriginalIfTheCopyIsNoMember() throws Exception {
+        try (Etcd etcd = restoreArbiter(StoredArbiterTest::withoutCopy)) {
+            final String unconverted = "prices: only the original is in sync\nautomatic failover is on\n";
+            assertEquals(unconverted, folder.output("link arbiter " + etcd.url() + " --resume"));
+            sites.run("a", "--all-in ./a/streams --min-in-sync 1 --arbiter " + etcd.url());
+            // A member would take over as soon as it shows this warning.
+            Polling.until(() -> folder.output("link status ./a/streams/prices").contains("from an earlier release"));
+
+            sites.run("b", "--all-in ./b/streams --min-in-sync 1 --arbiter " + etcd.url());
+            Polling.until(() -> folder.output("link arbiter " + etcd.url()).contains("all streams: 2 sites"));
+            assertEquals("original", sites.status("b/streams/prices").get("role"));
+            assertEquals(1, sites.status("a/streams/prices").get("epoch"));
+            sites.close();
+        }
+    }
+
     @Test
     void shouldKeepTheOriginalAndRememberTheDeletedStream() throws Exception {
         try (Etcd etcd = restoreArbiter()) {
@@ -99,6 +138,8 @@ final class StoredArbiterTest {
             assertEquals("tea\nmilk\nrice\nsalt\n", folder.output("link read ./a/streams/prices"));
             assertEquals(1, sites.status("a/streams/prices").get("epoch"));
             Polling.until(() -> !Files.exists(path.resolve("a/streams/gone")));
+            Polling.until(() -> folder.output("link arbiter " + etcd.url())
+                    .equals("all streams: 2 sites are in sync\nautomatic failover is paused\n"));
             sites.close();
         }
     }

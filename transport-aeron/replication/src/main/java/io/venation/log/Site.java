@@ -61,7 +61,7 @@ public final class Site implements AutoCloseable {
         if (plan.directories == null) {
             findJournals();
             builder.streams.forEach(this::add);
-            plan.directories = new Streams(builder.isTogether);
+            plan.directories = new Streams(builder.isTogether || plan.failover != null);
         }
         ownPlane = builder.plane == null && plan.driver == null ? LatticePlane.launch() : null;
         try {

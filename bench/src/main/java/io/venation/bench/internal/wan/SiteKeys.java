@@ -25,7 +25,7 @@ public final class SiteKeys {
         this(
                 folder,
                 "send:" + folder + ",store-read,read:" + STREAM + ",read:" + OTHER_STREAM
-                        + (mayPromote ? ",promote:" + STREAM : ""));
+                        + (mayPromote ? ",promote:" + STREAM + ",read:.streams,promote:.streams" : ""));
     }
 
     /** Creates keys with the given permissions. */

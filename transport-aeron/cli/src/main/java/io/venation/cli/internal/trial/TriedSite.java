@@ -7,6 +7,7 @@ import io.venation.cli.internal.process.CommandFailure;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.SiteState;
 import io.venation.link.internal.site.ServiceLock;
+import io.venation.link.internal.site.StreamList;
 import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
 import java.io.IOException;
@@ -59,7 +60,8 @@ final class TriedSite {
         final TrustedNode node = new TrustedNode(
                 peer.name,
                 peer.keys.key().id(),
-                TrustedNode.parsePermissions("read:" + STREAM + ",promote:" + STREAM),
+                TrustedNode.parsePermissions("read:" + STREAM + ",promote:" + STREAM + ",read:" + StreamList.NAME
+                        + ",promote:" + StreamList.NAME),
                 address);
         keys.changeTrusted(nodes -> nodes.with(node));
         arguments.add("--peer=" + peer.name);

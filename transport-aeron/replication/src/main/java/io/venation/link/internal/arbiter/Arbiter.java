@@ -12,6 +12,9 @@ public interface Arbiter extends AutoCloseable {
     /** Replaces the value if it is the expected one. Returns the value after that. */
     CompletableFuture<byte[]> compareAndSet(byte[] expected, byte[] next);
 
+    /** Returns the id of the cluster that has given the last answer. */
+    long cluster();
+
     @Override
     default void close() {}
 }

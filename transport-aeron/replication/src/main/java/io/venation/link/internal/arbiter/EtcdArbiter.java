@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.venation.link.Failover;
 import io.venation.link.internal.CredentialWatch;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -37,6 +38,8 @@ public final class EtcdArbiter implements Arbiter {
 
     /** One write has succeeded twice. Separate servers with default settings have the same ids, so only this can reveal them. */
     private volatile boolean isSplit;
+
+    private volatile long cluster;
 
     /** Reads the files of the settings. */
     public EtcdArbiter(final Failover settings) throws IOException {
@@ -85,6 +88,11 @@ public final class EtcdArbiter implements Arbiter {
             }
             throw EtcdMember.notEtcd();
         });
+    }
+
+    @Override
+    public long cluster() {
+        return cluster;
     }
 
     /** Removes the key. */
@@ -142,6 +150,9 @@ public final class EtcdArbiter implements Arbiter {
                         > 1) {
             throw new IOException("its URLs are not members of one etcd. Correct --arbiter, and restart the site");
         }
+        cluster = member.cluster()
+                .map(id -> new BigInteger(id.toString()).longValue())
+                .orElse(0L);
         return answer;
     }
 

@@ -71,7 +71,7 @@ public final class RecordClient {
     private static CompletableFuture<ArbiterRecord> change(
             final Arbiter arbiter, final UnaryOperator<ArbiterRecord> change, final byte[] value, final int attempts) {
         try {
-            final ArbiterRecord present = ArbiterRecord.decode(value);
+            final ArbiterRecord present = ArbiterRecord.decode(value, arbiter.cluster());
             final ArbiterRecord next = change.apply(present);
             if (next.equals(present)) {
                 return CompletableFuture.completedFuture(present);
@@ -79,7 +79,7 @@ public final class RecordClient {
             if (attempts == 0) {
                 throw new IOException("other sites keep changing its record. Try again");
             }
-            return arbiter.compareAndSet(value, next.encode(UUID.randomUUID()))
+            return arbiter.compareAndSet(value, next.encode(UUID.randomUUID(), arbiter.cluster()))
                     .thenCompose(after -> change(arbiter, change, after, attempts - 1));
         } catch (final IOException e) {
             return CompletableFuture.failedFuture(e);
@@ -138,7 +138,7 @@ public final class RecordClient {
     /** Replaces the record, unless it has changed since the last answer. */
     public void write(final ArbiterRecord next) {
         try {
-            final byte[] bytes = next.encode(UUID.randomUUID());
+            final byte[] bytes = next.encode(UUID.randomUUID(), arbiter.cluster());
             send(bytes, arbiter.compareAndSet(value, bytes));
             writtenNs = sentNs;
         } catch (final IOException e) {
@@ -176,7 +176,7 @@ public final class RecordClient {
 
     private Answer accept(final byte[] present, final long nowNs) throws IOException {
         if (!Arrays.equals(present, value)) {
-            record = ArbiterRecord.decode(present);
+            record = ArbiterRecord.decode(present, arbiter.cluster());
             value = present;
             changedNs = nowNs;
         }

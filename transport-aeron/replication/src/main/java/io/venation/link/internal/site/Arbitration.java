@@ -2,60 +2,48 @@ package io.venation.link.internal.site;
 
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.Members;
+import io.venation.journal.internal.StreamEpoch;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.SiteView;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.arbiter.RecordClient;
 import io.venation.link.internal.request.Order;
+import io.venation.link.internal.request.Reply;
 import io.venation.link.internal.wire.Report;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import org.agrona.CloseHelper;
 
 /**
- * Decides what a site asks of its arbiter. One site, the <i>owner</i>, renews the record, changes the in-sync sets, and moves all streams
- * to itself. The others read the record. Time decides only when a site asks, and each {@link Seat} decides what it may ask. One thread.
+ * Keeps the streams together with an arbiter. The recorded original of the list renews the record, and the other sites read it. An entry of the
+ * list is committed when the record has a later position. Time decides only when a site asks, and the seats decide what it may ask. One thread.
  */
-final class Arbitration implements Ownership {
-
-    private static final long TURN_NS = TimeUnit.MILLISECONDS.toNanos(200);
+final class Arbitration extends Together {
     private static final long READ_NS = TimeUnit.MILLISECONDS.toNanos(400);
     private static final int RENEWALS_PER_SILENCE = 4;
 
-    @FunctionalInterface
-    private interface Step {
-        void run(SiteStream stream, Seat seat) throws IOException;
-    }
-
-    private final ArbiterSettings settings;
-
     final DiskProbe probe;
-
-    private final SiteContext site;
-    private final StreamTable streams;
+    private final ArbiterSettings settings;
     private final RecordClient client;
     private final RecordCheck check;
-    private final Catalog catalog;
-    private final Gathering gathering = new Gathering();
+    private final ListedStreams listed;
 
-    private long turnNs;
+    /** How far the list had come at the last turn. */
+    private long progress;
 
-    /** The number of rows that are forming, and when it has last changed. */
-    private long formingCount;
+    /** Why this site takes all streams over, from its request until it leads them. Otherwise an empty text. */
+    private String succession = "";
 
-    private long formingNs;
+    /** Whether this site converts a record of version 1. */
+    private boolean migrates;
 
-    /** Each site is the owner of a record without streams. */
-    private boolean isOwner;
+    /** Whether the operator gives up the streams that no site has. */
+    private boolean isForced;
 
     /** The first error of an arbiter that is still down. */
     private String failure = "";
@@ -64,14 +52,17 @@ final class Arbitration implements Ownership {
     private String fault = "";
 
     Arbitration(final SiteContext site, final StreamTable streams, final ArbiterSettings settings) {
-        this.site = site;
-        this.streams = streams;
+        super(site, streams);
         this.settings = settings;
-        catalog = new Catalog(site, streams);
         check = new RecordCheck(site, streams, settings.silenceNs());
+        listed = new ListedStreams(site, streams, settings.silenceNs());
         probe = new DiskProbe(site.env, settings.silenceNs());
         client = new RecordClient(settings.arbiter(), site.env.clock(), site.env.turns()::wake);
-        turnNs = site.env.clock().nanoTime() - TURN_NS;
+    }
+
+    /** Returns null unless the list is open. */
+    private GroupSeat seat() {
+        return list != null && streams.get(StreamList.NAME).seat() instanceof GroupSeat seat ? seat : null;
     }
 
     @Override
@@ -80,10 +71,11 @@ final class Arbitration implements Ownership {
     }
 
     SiteView.Membership membership() {
-        final boolean isMember = client.record() != null
-                && client.record().rows().keySet().stream()
-                        .map(name -> lacks(name) ? null : streams.get(name).seat())
-                        .allMatch(seat -> seat != null && seat.isMember());
+        final ArbiterRecord record = client.record();
+        final boolean isMember = record != null
+                && (record.former() != null
+                        ? new RecordMigration(record.former(), listed).isMember()
+                        : record.isEmpty() || (seat() != null && seat().isMember() && listed.isAdmitted()));
         return isMember
                 ? SiteView.Membership.COMPLETE
                 : failure.isEmpty() ? SiteView.Membership.INCOMPLETE : SiteView.Membership.NO_ANSWER;
@@ -95,116 +87,217 @@ final class Arbitration implements Ownership {
     }
 
     @Override
+    public boolean isOwner() {
+        return seat() != null && seat().isRecorded() && list.isRead();
+    }
+
+    @Override
+    public Optional<Reply> promoteList(final boolean byForce) {
+        isForced |= byForce;
+        return super.promoteList(byForce);
+    }
+
+    @Override
     public boolean allows(final String name, final Order order) {
         final Seat seat = streams.get(name).seat();
-        return seat != null && (order == Order.REWIND ? seat.mustYield() : order == Order.RESTART && seat.mayRestart());
+        return switch (order) {
+            case REWIND -> seat != null && seat.mustYield();
+            case RESTART -> seat instanceof StreamSeat own && own.mayRestart();
+            case CREATE -> isList(name) && (migrates || (isUnused() && super.allows(name, order)));
+            case DELETE -> false;
+        };
     }
 
-    @Override
-    public boolean mayCreate(final String name) {
-        return isOwner && !client.record().rows().containsKey(name);
-    }
-
-    @Override
-    public boolean isOwner() {
-        return isOwner;
+    private boolean isUnused() {
+        return client.record() != null && client.record().isEmpty();
     }
 
     @Override
     public boolean mayBegin() {
-        return isOwner;
+        return isUnused() ? streams.get(StreamList.NAME).isWritable() || super.mayBegin() : isOwner();
     }
 
-    /** A record with streams lists them all. */
+    @Override
+    public boolean mayCreate(final String name) {
+        return isList(name)
+                ? migrates || isUnused()
+                : isOwner() && !list.listings().containsKey(name);
+    }
+
     @Override
     public boolean isNew(final String name) {
-        return mayCreate(name) && !client.record().rows().isEmpty();
+        return isList(name)
+                ? migrates
+                : mayCreate(name)
+                        && !list.names().contains(name)
+                        && !list.listings().isEmpty();
     }
 
+    /** A peer that is not in this epoch of the list can be the former owner, and can have created the stream since its report. */
     @Override
     public boolean precedes(final String name, final Report peer) {
-        return isNew(name);
+        if (isList(name)) {
+            return migrates || super.precedes(name, peer);
+        }
+        return isOwner()
+                && site.exchanges.stream()
+                        .filter(exchange -> peer.equals(exchange.received(name)))
+                        .map(exchange -> exchange.received(StreamList.NAME))
+                        .allMatch(report -> report == null
+                                || report.journal() == null
+                                || report.journal().lineage().contains(seat().epochId()));
     }
 
     @Override
-    public boolean isDeleted(final UUID streamId) {
-        return client.record() != null && client.record().deleted().contains(streamId);
+    public void onCreated(final String name) {
+        onRoleChanged();
     }
 
+    /** A site copies no list before it knows that the record has no other one. */
     @Override
     public boolean isForeign(final String name, final UUID streamId) {
-        final Row row = client.record() == null ? null : client.record().rows().get(name);
-        return isDeleted(streamId) || (row != null && !row.describes(streamId));
+        if (isList(name)) {
+            final ArbiterRecord record = client.record();
+            return record == null
+                    || !(record.isEmpty()
+                            || (record.row() != null && record.row().link().equals(streamId)));
+        }
+        final Listing listing = list == null ? null : list.listings().get(name);
+        return isDeleted(streamId)
+                || (listing != null
+                        && list.isCommitted(name)
+                        && !listing.streamId().equals(streamId));
     }
 
     @Override
     public boolean isVoid(final String name) {
-        final SiteStream stream = streams.get(name);
-        return stream.seat() != null && stream.seat().isBlank() && isForeign(stream.name, stream.streamId());
-    }
-
-    @Override
-    public void onRoleChanged() {
-        turnNs -= TURN_NS;
-    }
-
-    private List<Seat> seats() {
-        return streams.all().stream()
-                .map(SiteStream::seat)
-                .filter(Objects::nonNull)
-                .toList();
-    }
-
-    private void forEachSeat(final Step step) {
-        for (final SiteStream stream : streams.all()) {
-            if (stream.seat() != null) {
-                stream.attempt(() -> step.run(stream, stream.seat()));
-            }
-        }
+        final StreamSeat seat = listed.seatOf(name);
+        return seat != null && seat.isBlank() && isForeign(name, seat.streamId());
     }
 
     @Override
     public int doWork(final long nowNs) {
         final RecordClient.Answer answer = client.poll();
-        if (answer == RecordClient.Answer.NONE && nowNs - turnNs < TURN_NS) {
+        if (answer == RecordClient.Answer.NONE
+                && nowNs - turnNs < TURN_NS
+                && !listed.hasMoreWrites()
+                && progress == progress()) {
             return 0;
         }
         turnNs = nowNs;
+        progress = progress();
         probe.doWork(streams.all(), nowNs);
         final ArbiterRecord record = client.record();
-        final Map<String, Row> rows = record == null ? Map.of() : record.rows();
-        forEachSeat((stream, seat) ->
-                seat.observe(isForeign(stream.name, seat.streamId()) ? null : rows.get(stream.name), nowNs));
-        isOwner = record != null
-                && (rows.isEmpty()
-                        || (!record.isReleased() && seats().stream().anyMatch(seat -> seat.tag() == record.owner())));
+        final SiteStream own = streams.get(StreamList.NAME);
+        own.attempt(() -> writer.check(nowNs));
+        final boolean isIdle = writer.isIdle(nowNs);
+        if (own.seat() instanceof GroupSeat seat) {
+            own.attempt(() -> observe(own, seat, record, nowNs));
+        }
+        final GroupSeat seat = seat();
+        final boolean isKnown = seat == null ? own.streamId() == null : list.isRead();
+        if (isKnown) {
+            listed.observe(seat, list, !isIdle, nowNs);
+        } else if (seat != null) {
+            seat.onStreams(Standing.UNKNOWN);
+        }
         if (answer.hasRecord()) {
-            final long count = rows.values().stream().filter(Row::isForming).count();
-            formingNs = count == formingCount && count > 0 ? formingNs : nowNs;
-            formingCount = count;
-            check.onAnswer(record, nowNs);
+            check.onAnswer(record, seat == null ? Map.of() : list.listings(), nowNs);
         }
         updateProblem();
-        forEachSeat((stream, seat) -> {
-            final Members.Health health = health(seat);
-            if (seat.isElected()) {
-                stream.takeOver();
-            }
-            seat.store(answer, health);
-        });
-        if (record != null) {
-            catalog.follow(rows.keySet(), nowNs);
-            if (isOwner && client.problem().isEmpty()) {
-                forEachSeat((_, seat) -> seat.invite());
-            }
-            forEachSeat((stream, seat) ->
-                    gathering.pull(stream, seat.isRecorded(), isOwner && seat.hearsOtherOriginal(nowNs), nowNs));
+        if (seat != null) {
+            own.attempt(() -> store(seat, answer));
         }
-        updateFault(rows, nowNs);
+        if (isKnown) {
+            listed.store(
+                    this::health,
+                    isOwner() && client.problem().isEmpty(),
+                    succession.isEmpty() ? "the original was silent" : succession);
+        }
+        if (seat != null && isKnown) {
+            follow(nowNs);
+            own.attempt(() -> lead(own, seat, isIdle, nowNs));
+        }
+        gather(seat != null && seat.leads() && !seat.isRuled() && succession.isEmpty(), nowNs);
+        updateFault(seat, nowNs);
         if (client.isIdle()) {
-            request(record, nowNs);
+            own.attempt(() -> write(own, isKnown, isIdle, nowNs));
+        }
+        if (client.isIdle()
+                && client.idleNs()
+                        >= (client.isFresh() && isOwner() && fault.isEmpty() && !seat().suspectsMember(TURN_NS)
+                                ? settings.silenceNs()
+                                : READ_NS)) { // a stopping copy leaves the set by itself
+            client.read();
         }
         return answer == RecordClient.Answer.NONE ? 0 : 1;
+    }
+
+    /** Returns a number that changes when a change of the list has come a step further. The next step then need not wait for the time of a turn. */
+    private long progress() {
+        final GroupSeat seat = seat();
+        return seat == null || !seat.leads() || !writer.isIdle(turnNs)
+                ? progress
+                : seat.control.durable() + (list.isComplete() ? 0 : seat.reachedEnd());
+    }
+
+    private void observe(final SiteStream own, final GroupSeat seat, final ArbiterRecord record, final long nowNs)
+            throws IOException {
+        seat.observe(record == null ? null : record.row(), nowNs);
+        if (seat.isElected()) {
+            own.stopFollowing();
+            seat.takeOver();
+            own.wake();
+        }
+        final Optional<String> flaw = flawOfList(own, seat, record);
+        if (flaw.isPresent()) {
+            catalog.discardList(own, flaw.get());
+            return;
+        }
+        read(own);
+        seat.committedEnd().ifPresent(list::commit);
+        list.shorten();
+    }
+
+    /** A site outside the set loses nothing with its list. The copy has a new tag, so no earlier row lets it take over. */
+    private Optional<String> flawOfList(final SiteStream own, final GroupSeat seat, final ArbiterRecord record) {
+        if (record == null || record.row() == null || seat.isMember() || seat.succeeds()) {
+            return Optional.empty();
+        }
+        for (final Link link : site.links) {
+            final Report report = own.reportOf(link);
+            final Report.Journal other = report == null ? null : report.journal();
+            if (other == null
+                    || !other.isOriginal()
+                    || other.site().tag() != record.row().original()) {
+                continue;
+            }
+            if (!other.streamId().equals(seat.streamId())) {
+                return Optional.of("the arbiter has recorded another one").filter(_ -> !seat.isFormed());
+            }
+            final long fork = seat.control.state().lineage.fork(other.lineage(), StreamEpoch::sequence);
+            final long first = Math.max(other.first(), seat.control.first());
+            if (seat.isCurrent()
+                    && other.lineage().contains(record.row().epochId())
+                    && first > 0
+                    && (first > seat.control.durable() || (fork < seat.control.durable() && fork <= first))) {
+                return Optional.of("the original has deleted the entries that would continue it");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void store(final GroupSeat seat, final RecordClient.Answer answer) throws IOException {
+        if (seat.leads()
+                && !seat.isSole()
+                && !Watermark.isAlone(seat.control.state())
+                && listed.any(each -> each.isHeld() && Watermark.isAlone(each.control.state()))) {
+            onAlone(); // the members can lack what that stream has acknowledged
+        }
+        seat.store(answer, health(seat));
+        if (client.problem().isEmpty()) {
+            seat.invite();
+        }
     }
 
     private void updateProblem() {
@@ -221,30 +314,69 @@ final class Arbitration implements Ownership {
         }
     }
 
-    private Members.Health health(final Seat seat) {
+    private Members.Health health(final Seat journal) {
         final ArbiterRecord record = client.record();
+        final GroupSeat seat = seat();
+        final Members.Health stored = journal.members().health();
+        final boolean isKnown = record != null && record.former() == null;
+        final boolean isIsolated = seat != null && seat.leads() && seat.isFormed()
+                ? !seat.isConfirmed() || (!problem.isEmpty() && seat.hearsNoMember())
+                : isKnown && !record.isEmpty() ? seat == null : stored.isIsolated();
         return new Members.Health(
-                record == null ? seat.health().isMember() : seat.isMember(),
-                seat.leads() && (!seat.isConfirmed() || (!problem.isEmpty() && seat.hearsNoMember())),
+                isKnown
+                        ? seat != null
+                                && seat.isMember()
+                                && (!(journal instanceof StreamSeat each) || each.isAdmitted())
+                        : stored.isMember(),
+                journal.leads() && isIsolated,
                 record != null && record.isPaused(),
-                record == null ? seat.health().isDeleted() : isDeleted(seat.streamId()),
+                isDeleted(journal.streamId())
+                        || (stored.isDeleted()
+                                && (seat == null || !seat.isCurrent() || list.hasDeletion(journal.streamId()))),
                 problem);
     }
 
-    private void updateFault(final Map<String, Row> rows, final long nowNs) {
-        String next = "";
-        for (final SiteStream stream : streams.all()) {
-            final Seat seat = stream.seat();
-            final boolean leads = seat != null && seat.leads();
-            if (probe.isFailing() || (leads && seat.isFailing())) {
-                next = "its disk fails, hangs or has lost frames";
-            } else if (leads && !problem.isEmpty() && seat.hearsNoMember()) {
-                next = "it reaches neither the arbiter nor a member";
-            } else if (rows.containsKey(stream.name)
-                    && (leads || isOwner)
-                    && stream.unservedNs(nowNs) >= settings.silenceNs()) {
-                next = "it is not the recorded original of " + PrintableText.of(stream.name);
+    /** Appends to the list, or takes it if the operator has taken a stream over without it. */
+    private void lead(final SiteStream own, final GroupSeat seat, final boolean isIdle, final long nowNs)
+            throws IOException {
+        gathering.pull(own, !seat.leads() && listed.any(each -> each.isCurrent() && each.isForced()), true, nowNs);
+        if (own.isWritable() && !seat.control.awaitsPeers() && isIdle && seat.isFormed() && !seat.isRuled()) {
+            final List<ListEntry> entries = new ArrayList<>(listed.omissions(isForced
+                    || (!seat.isRecorded()
+                            && seat.control.state().epoch().cause() == StreamEpoch.Cause.TAKE_OVER
+                            && seat.succeeds())));
+            if (seat.isRecorded() && entries.isEmpty()) {
+                entries.addAll(list.summary());
             }
+            if (seat.isRecorded() && entries.isEmpty()) {
+                entries.addAll(listed.entries(seat.isSole() && wantsStreams(nowNs), nowNs));
+                entries.addAll(namingEntries());
+            }
+            writer.append(own, entries);
+        }
+        isForced &= own.isBeingPromoted() || (own.isWritable() && !isIdle);
+    }
+
+    /** Returns whether this original of the list should take over the streams that it does not lead. */
+    private boolean wantsStreams(final long nowNs) {
+        return !succession.isEmpty()
+                || (!client.record().isPaused() && listed.unserved(nowNs).isPresent());
+    }
+
+    private void updateFault(final GroupSeat seat, final long nowNs) {
+        final boolean leads = seat != null && seat.leads();
+        String next = "";
+        if (probe.isFailing()
+                || (leads && (seat.isFailing() || !list.isRead()))
+                || listed.any(each -> each.leads() && each.isFailing())) {
+            next = "its disk fails, hangs or has lost frames";
+        } else if (leads && !problem.isEmpty() && seat.hearsNoMember()) {
+            next = "it reaches neither the arbiter nor a member";
+        } else if (leads && seat.row() != null && seat.unservedNs(nowNs) >= settings.silenceNs()) {
+            next = "it is not the recorded original";
+        } else if (leads && listed.unserved(nowNs).isPresent()) {
+            next = "it is not the recorded original of "
+                    + PrintableText.of(listed.unserved(nowNs).get());
         }
         next = next.isEmpty() ? "" : Report.Inquiry.OBSTACLE + next;
         if (!next.equals(fault)) {
@@ -254,168 +386,118 @@ final class Arbitration implements Ownership {
         }
     }
 
-    private void request(final ArbiterRecord record, final long nowNs) {
-        final ArbiterRecord next =
-                record == null || !client.isFresh() || !probe.isWorking() ? null : propose(record, nowNs);
-        if (next != null) {
-            client.write(next);
-        } else if (client.idleNs()
-                >= (client.isFresh() && isSoleOwner(record) && fault.isEmpty() && !hasSuspect()
-                        ? settings.silenceNs()
-                        : READ_NS)) {
-            client.read();
+    /** Writes the record, if that is due. */
+    private void write(final SiteStream own, final boolean isKnown, final boolean wasIdle, final long nowNs)
+            throws IOException {
+        final ArbiterRecord record = client.record();
+        final GroupSeat seat = seat();
+        if (record == null || !client.isFresh() || !probe.isWorking()) {
+            return;
+        }
+        migrates &= record.former() != null;
+        if (record.former() != null && (seat == null || !seat.isFormed())) {
+            if (isKnown && wasIdle) {
+                migrate(own, record, nowNs);
+            }
+            return;
+        }
+        if (seat == null || (record.row() != null && seat.row() == null)) {
+            return;
+        }
+        if (seat.isRuled() || (seat.isRecorded() && !listed.any(StreamSeat::isAwaitingEpoch) && listed.leadsAll())) {
+            succession = "";
+        }
+        final Row row = propose(seat, record, isKnown, nowNs);
+        final boolean renews = seat.isRecorded()
+                && ((fault.isEmpty()
+                                && (record.isReleased()
+                                        || client.writtenNs() >= settings.silenceNs() / RENEWALS_PER_SILENCE))
+                        || seat.awaitsFormerMember()
+                        || (record.row().position() < list.changedEnd()
+                                && row.position() > record.row().position()));
+        if (renews
+                || (record.former() != null && seat.leads())
+                || (row == null
+                        ? record.row() != null
+                        : record.row() == null
+                                || row.generation() != record.row().generation())) {
+            client.write(record.with(row));
         }
     }
 
-    /** While the record has no streams, another site can create the first one. */
-    private boolean isSoleOwner(final ArbiterRecord record) {
-        return isOwner && !record.rows().isEmpty();
-    }
-
-    /** A stopping copy leaves the set by itself. */
-    private boolean hasSuspect() {
-        return seats().stream().anyMatch(seat -> seat.suspectsMember(TURN_NS));
-    }
-
-    /** Returns the record to write now, or null. */
-    private ArbiterRecord propose(final ArbiterRecord record, final long nowNs) {
-        final boolean isAbandoned = record.isReleased() || client.unchangedNs() >= settings.silenceNs();
-        final Map<String, Row> seized =
-                !record.isPaused() && (isAbandoned || isOwner) ? seize(record, nowNs) : Map.of();
-        final boolean owns =
-                isOwner || !seized.isEmpty() || streams.all().stream().anyMatch(stream -> claims(stream, isAbandoned));
-        final Map<String, Row> rows = new HashMap<>(record.rows());
-        final List<UUID> deleted = new ArrayList<>(record.deleted());
-        final Set<String> partners = partners(nowNs);
-        if (owns) {
-            final boolean isForced = seats().stream().anyMatch(Seat::overrules);
-            rows.entrySet()
-                    .removeIf(row -> lacks(row.getKey())
-                            && (row.getValue().isForming() || (isForced && !isAtPeer(row.getKey()))));
+    private Row propose(final GroupSeat seat, final ArbiterRecord record, final boolean isKnown, final long nowNs)
+            throws IOException {
+        if (seat.isRuled()
+                && !record.isPaused()
+                && (record.isReleased()
+                        || Math.min(client.unchangedNs(), seat.unservedNs(nowNs)) >= settings.silenceNs())) {
+            final Row seized = seat.isMember() && isKnown && listed.mayTakeOver() ? seat.seize() : null;
+            if (seized != null) {
+                succession = "the original " + (record.isReleased() ? "has stopped" : "was silent");
+                return seized;
+            }
+            seat.stream.logOnce(
+                    "the original is silent or has stopped, but this site does not take over, because it is not in sync or is damaged");
         }
-        forEachSeat((stream, seat) -> {
-            if (isDeleted(seat.streamId())) { // its name can belong to a new stream
-                return;
+        return seat.isRecorded()
+                        && !seat.others().isEmpty()
+                        && isKnown
+                        && wantsStreams(nowNs)
+                        && !listed.leadsAll()
+                        && listed.mayTakeOver()
+                ? seat.alone()
+                : seat.propose();
+    }
+
+    private void migrate(final SiteStream own, final ArbiterRecord record, final long nowNs) throws IOException {
+        final RecordMigration migration = new RecordMigration(record.former(), listed);
+        final boolean isSilent = client.unchangedNs() >= settings.silenceNs();
+        final boolean isOriginal = migration.isOriginal(isSilent);
+        migrates =
+                !migration.isOutdated() && (isOriginal || migration.isSuccessor(isSilent, settings.silenceNs(), nowNs));
+        final GroupSeat seat = seat();
+        if (migration.isOutdated()) {
+            client.write(record.with(null));
+        } else if (migrates && seat == null) {
+            own.wake();
+        } else if (migrates && !own.isWritable()) {
+            catalog.discardList(own, "the arbiter has never recorded it");
+        } else if (migrates && seat.tag != 0) {
+            final List<ListEntry> entries = migration.entries(list, seat.tag);
+            writer.append(own, entries);
+            if (entries.isEmpty()) {
+                succession = isOriginal ? "" : "the original was silent or has stopped,";
+                client.write(record.with(seat.alone()));
             }
-            final boolean isForeign = isForeign(stream.name, seat.streamId());
-            if (owns && seat.leads() && stream.allows(Order.DELETE)) {
-                rows.computeIfPresent(stream.name, (_, row) -> isForeign ? row : null);
-                deleted.add(seat.streamId());
-            } else if (!isVoid(stream.name)) {
-                final Row row = seat.propose(owns && !isForeign, partners);
-                rows.compute(stream.name, (_, recorded) -> row == null && isForeign ? recorded : row);
-            }
-        });
-        rows.putAll(seized);
-        final long owner = !owns
-                ? record.owner()
-                : seats().stream()
-                        .map(Seat::tag)
-                        .filter(tag -> rows.values().stream().anyMatch(row -> row.original() == tag))
-                        .findFirst()
-                        .orElse(record.owner());
-        final boolean renews = owns
-                && !rows.isEmpty()
-                && ((fault.isEmpty() && client.writtenNs() >= settings.silenceNs() / RENEWALS_PER_SILENCE)
-                        || seats().stream().anyMatch(Seat::awaitsFormerMember));
-        final boolean isChanged = owner != record.owner()
-                || !deleted.equals(record.deleted())
-                || !rows.keySet().equals(record.rows().keySet())
-                || rows.entrySet().stream()
-                        .anyMatch(row -> row.getValue().generation()
-                                != record.rows().get(row.getKey()).generation());
-        return isChanged || renews ? new ArbiterRecord(owner, record.isPaused(), rows, deleted) : null;
-    }
-
-    /** Returns the sites for which the new streams wait. That ends when no stream has got its set for the time of a silence. */
-    private Set<String> partners(final long nowNs) {
-        final boolean isLate = formingCount > 0 && nowNs - formingNs >= settings.silenceNs();
-        return isLate || seats().stream().noneMatch(Seat::isBeginning)
-                ? Set.of()
-                : seats().stream().flatMap(seat -> seat.heardMembers().stream()).collect(Collectors.toSet());
-    }
-
-    private boolean lacks(final String name) {
-        return streams.get(name) == null || streams.get(name).streamId() == null;
-    }
-
-    private boolean isAtPeer(final String name) {
-        return site.exchanges.stream()
-                .map(exchange -> exchange.received(name))
-                .anyMatch(report -> report != null && report.journal() != null);
-    }
-
-    /** A site becomes the owner if the operator has moved a stream to it, or if it leads one and no site renews the record. */
-    private boolean claims(final SiteStream stream, final boolean isAbandoned) {
-        final Seat seat = stream.seat();
-        return seat != null
-                && ((seat.succeeds() && !gathering.hasPulled(stream))
-                        || seat.replacesOlderRow()
-                        || (isAbandoned && seat.claimsAbandoned()));
-    }
-
-    /** Returns the rows of all streams that this site does not lead, if none has a working original and it may take each over. */
-    private Map<String, Row> seize(final ArbiterRecord record, final long nowNs) {
-        final Set<String> needed = new HashSet<>(record.rows().keySet());
-        needed.removeIf(name -> record.rows().get(name).isForming() && lacks(name));
-        final List<SiteStream> others = streams.all().stream()
-                .filter(stream -> needed.contains(stream.name)
-                        && (stream.seat() == null || !stream.seat().hasOrGetsRow()))
-                .toList();
-        if (others.isEmpty()
-                || !Set.copyOf(streams.names()).containsAll(needed)
-                || (!record.isReleased()
-                        && others.stream().anyMatch(stream -> stream.unservedNs(nowNs) < settings.silenceNs()))) {
-            return Map.of();
         }
-        final Map<String, Row> rows = new HashMap<>();
-        forEachSeat((stream, seat) -> {
-            if (others.contains(stream)) {
-                final Row row = seat.seize(record.isReleased());
-                if (row != null) {
-                    rows.put(stream.name, row);
-                }
-            }
-        });
-        others.stream()
-                .filter(stream -> !rows.containsKey(stream.name))
-                .forEach(
-                        stream -> stream.logOnce(
-                                "the original is silent or has stopped, but this site does not take over, because it is not in sync or is damaged"));
-        return rows.size() == others.size() ? rows : Map.of();
     }
 
     private boolean mayRelease() {
-        return isOwner
-                && !client.record().isPaused()
-                && seats().stream().allMatch(seat -> !seat.isCurrent() || seat.hasSuccessor());
+        return isOwner() && !client.record().isPaused() && seat().hasSuccessor();
     }
 
-    /** Returns whether this owner could hand over at its stop, if the members had its last frames. */
+    /** Returns whether this original could hand over at its stop, if the members had its last frames. */
     boolean awaitsMembers() {
-        return mayRelease() && seats().stream().anyMatch(Seat::hasLaggingMember);
+        return mayRelease()
+                && (!list.isComplete()
+                        || listed.any(each -> each.isHeld()
+                                && (each.isWaiting() || each.members().size() == 0)));
     }
 
-    /** Returns the sets that this site may leave, and its ownership if a member can replace it without a loss. */
+    /** Lets this site leave the set, or lets a member replace it if that loses nothing. */
     Departure departure() {
-        final long nowNs = site.env.clock().nanoTime();
-        final Map<String, Long> leaving = new HashMap<>();
-        forEachSeat((stream, seat) -> {
-            if (seat.mayLeave(nowNs)) {
-                leaving.put(stream.name, seat.tag());
-            }
-        });
-        return new Departure(
-                mayRelease() && !awaitsMembers() ? client.record().owner() : ArbiterRecord.NO_OWNER, leaving);
+        final GroupSeat seat = seat();
+        return seat == null
+                ? Departure.NONE
+                : new Departure(
+                        seat.tag,
+                        mayRelease() && !awaitsMembers(),
+                        seat.mayLeave(site.env.clock().nanoTime()) && !listed.any(Seat::leads));
     }
 
     @Override
     public void close() {
-        CloseHelper.closeAll(catalog, probe);
-    }
-
-    @Override
-    public void onClosed(final String name) {
-        gathering.stop(name);
+        super.close();
+        probe.close();
     }
 }

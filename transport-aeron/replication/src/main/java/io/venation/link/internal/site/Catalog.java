@@ -12,10 +12,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
@@ -43,12 +43,12 @@ final class Catalog implements AutoCloseable {
         this.streams = streams;
     }
 
-    void follow(final Set<String> names, final long nowNs) {
+    void follow(final List<String> names, final long nowNs) {
         for (String problem = problems.poll(); problem != null; problem = problems.poll()) {
             site.options.log().accept(problem);
         }
         for (final SiteStream stream : streams.all()) {
-            if (stream.streamId() != null) {
+            if (stream.streamId() != null && !stream.isList()) {
                 stream.attempt(() -> follow(stream));
             }
         }
@@ -107,6 +107,16 @@ final class Catalog implements AutoCloseable {
         } catch (final IOException | IllegalArgumentException e) {
             return ": " + e.getMessage();
         }
+    }
+
+    /** Removes the journal of the list, so that the site copies it again. */
+    void discardList(final SiteStream list, final String reason) throws IOException {
+        final Deletion deletion = new Deletion(list.directory, site.env.clock());
+        list.close();
+        deletion.begin();
+        deletion.removeFiles();
+        list.log("this site copies the list of the streams again, because " + reason);
+        list.wake();
     }
 
     private void delete(final SiteStream stream) {

@@ -46,9 +46,6 @@ public final class Deletion {
         if (Files.isSymbolicLink(stream)) {
             throw new StoreException(stream, "is a symbolic link. Remove it, and delete its target");
         }
-        if (stream.endsWith(StreamList.NAME)) {
-            throw new StoreException(stream, "is the list of the streams that move together. Name one of those");
-        }
         directory = Files.exists(stream) ? stream.toRealPath() : stream.toAbsolutePath();
         hidden = hidden(directory);
         if (!Files.exists(directory) && !Files.exists(hidden, LinkOption.NOFOLLOW_LINKS)) {
@@ -81,6 +78,9 @@ public final class Deletion {
      * @throws StoreException if only another site can give that order.
      */
     public boolean needsOrder() throws IOException {
+        if (directory.endsWith(StreamList.NAME)) {
+            throw new StoreException(directory, "is the list of the streams that move together. Name one of those");
+        }
         final SiteState state = StateFiles.read(directory);
         final Path list = StreamList.of(directory);
         if (list != null && (state == null || state.members == null)) {
@@ -99,6 +99,7 @@ public final class Deletion {
     private boolean isListed(final Path list, final SiteState state) throws IOException {
         try (StreamList entries = new StreamList(list, Kernels.select())) {
             entries.update();
+            entries.commitAcknowledged();
             if (state == null) {
                 if (entries.names().contains(directory.getFileName().toString()) && Files.exists(directory)) {
                     throw new StoreException(

@@ -5,10 +5,8 @@ import io.venation.link.internal.request.Reply;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 
@@ -20,21 +18,13 @@ final class Gathering {
     // Each by the name of its stream.
     private final Map<String, Reply> promotions = new HashMap<>();
     private final Map<String, Long> failedNs = new HashMap<>();
-    private final Set<String> pulled = new HashSet<>();
 
-    /** Returns whether this class has asked for a stream, and not the operator. */
-    boolean hasPulled(final SiteStream stream) {
-        return pulled.contains(stream.name);
-    }
-
-    /** Takes the next step. {@code isWanted} is true if this site is the owner, and hears another original of the stream. */
-    void pull(final SiteStream stream, final boolean hasArrived, final boolean isWanted, final long nowNs)
+    /** Takes the next step. A stream is wanted if this site is the owner, and hears another original of it. */
+    void pull(final SiteStream stream, final boolean isWanted, final boolean isForced, final long nowNs)
             throws IOException {
         final String name = stream.name;
         final boolean isOperated = !promotions.containsKey(name) && stream.isBeingPromoted();
-        if (hasArrived || isOperated) {
-            pulled.remove(name);
-        }
+
         if (!isWanted) {
             CloseHelper.close(promotions.remove(name));
         } else if (promotions.containsKey(name)) {
@@ -45,14 +35,12 @@ final class Gathering {
                 throw new StoreException(stream.directory, reason);
             }
         } else if (!isOperated && !(failedNs.containsKey(name) && nowNs - failedNs.get(name) < RETRY_NS)) {
-            promotions.put(name, stream.promote(false));
-            pulled.add(name);
+            promotions.put(name, stream.promote(isForced));
         }
     }
 
     void stop(final String name) {
         CloseHelper.close(promotions.remove(name));
         failedNs.remove(name);
-        pulled.remove(name);
     }
 }

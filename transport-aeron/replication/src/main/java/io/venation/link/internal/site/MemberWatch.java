@@ -35,6 +35,9 @@ final class MemberWatch {
         boolean beganLate;
 
         boolean isBarred;
+
+        /** Null without an entry. */
+        String name;
         /** When it has last confirmed frames or positions, or has answered while none were waiting. */
         long progressNs;
 
@@ -53,7 +56,7 @@ final class MemberWatch {
     private long ticket;
     private long diskNs;
     private long nearEnd;
-    private long nextNearEnd;
+    private long nextNearEnd = Long.MAX_VALUE;
     private long nearNs;
 
     MemberWatch(final long startNs) {
@@ -94,7 +97,10 @@ final class MemberWatch {
             }
         }
         sites.keySet().removeIf(tag -> !present.contains(tag) && !awaited.contains(tag));
-        awaited.stream().filter(tag -> !present.contains(tag)).forEach(tag -> signsOf(tag).confirmed = -1);
+        awaited.stream().filter(tag -> !present.contains(tag)).forEach(tag -> {
+            signsOf(tag).confirmed = -1;
+            signsOf(tag).name = null;
+        });
     }
 
     private void observe(final Peer peer, final Signs signs, final JournalControl control, final long confirmedTicket) {
@@ -112,6 +118,7 @@ final class MemberWatch {
         signs.confirmed = confirmed;
         signs.beganLate = entry.first() > control.first(); // after the confirmation, which is written last
         signs.isBarred = !peer.mayPromote();
+        signs.name = peer.name;
         if (nowNs - signs.progressNs < RECENT_NS
                 && confirmed >= nearEnd
                 && entry.isStreaming()
@@ -133,25 +140,37 @@ final class MemberWatch {
         return candidates;
     }
 
+    /** Returns the name of the peer with a directory, or null. */
+    String nameOf(final long tag) {
+        return sites.containsKey(tag) ? sites.get(tag).name : null;
+    }
+
+    /** Returns the directory of a peer, or 0. */
+    long directoryOf(final String name) {
+        return sites.keySet().stream()
+                .filter(tag -> name != null && name.equals(nameOf(tag)))
+                .findAny()
+                .orElse(0L);
+    }
+
     /** Returns the time since the last sign of life of a site. */
     long silentNs(final long tag) {
         return sites.containsKey(tag) ? nowNs - sites.get(tag).heardNs : Long.MAX_VALUE;
     }
 
-    /** Returns for how long a site has confirmed nothing, or 0 if no frame and no shared position waits for it. */
-    long stalledNs(final long tag) {
-        final Signs signs = signsOf(tag);
-        return signs.confirmed >= durable && signs.ticket >= ticket ? 0 : nowNs - signs.progressNs;
+    /** Returns whether a frame or a shared position waits for a site. */
+    boolean isAwaited(final long tag) {
+        return signsOf(tag).confirmed < durable || signsOf(tag).ticket < ticket;
     }
 
-    /** Returns whether a site lacks old frames that this site keeps. */
-    boolean beganLate(final long tag) {
-        return signsOf(tag).beganLate;
+    /** Returns for how long a site has confirmed nothing, or 0 if nothing waits for it. */
+    long stalledNs(final long tag) {
+        return isAwaited(tag) ? nowNs - signsOf(tag).progressNs : 0;
     }
 
     /** Returns whether a site has confirmed all frames that this site keeps before a sequence. */
     boolean hasAllBefore(final long tag, final long end) {
-        return signsOf(tag).confirmed >= end && !beganLate(tag);
+        return signsOf(tag).confirmed >= end && !signsOf(tag).beganLate;
     }
 
     /** Returns whether a site lacks the permission to take over. */

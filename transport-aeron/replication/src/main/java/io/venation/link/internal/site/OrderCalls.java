@@ -156,7 +156,8 @@ final class OrderCalls implements AutoCloseable {
                                 ? ", because no peer with a later epoch is connected"
                                 : " yet. A rewind that has begun still finishes. " + alerts);
             case DELETE ->
-                "is not deleted, because " + (stream.site.hasList() ? "no other site has" : "the arbiter has not")
+                "is not deleted, because "
+                        + (stream.site.options.arbitration() == null ? "no other site has" : "the arbiter has not")
                         + " confirmed it. A late confirmation can still delete the stream";
             case RESTART ->
                 "has not been restarted"

@@ -2,10 +2,11 @@ package io.venation.link.internal.site;
 
 import io.venation.frame.internal.PrintableText;
 import io.venation.link.internal.arbiter.ArbiterRecord;
-import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.wire.Report;
+import java.util.Map;
+import java.util.UUID;
 
-/** Compares the record of the arbiter with the reports of the sites, to find a wrong URL or the record of another link. One thread. */
+/** Compares the record of the arbiter and the list with the reports of the sites, to find a wrong URL or a lost stream. One thread. */
 final class RecordCheck {
     private final SiteContext site;
     private final StreamTable streams;
@@ -26,33 +27,45 @@ final class RecordCheck {
         return isLasting ? mismatch : "";
     }
 
-    void onAnswer(final ArbiterRecord record, final long nowNs) {
+    void onAnswer(final ArbiterRecord record, final Map<String, Listing> listings, final long nowNs) {
         mismatchNs = mismatch.isEmpty() ? nowNs : mismatchNs;
-        mismatch = find(record);
+        mismatch = find(record, listings);
         isLasting = nowNs - mismatchNs >= patienceNs;
     }
 
-    private String find(final ArbiterRecord record) {
-        for (final SiteStream stream : streams.all()) {
-            final Row row = record.rows().get(stream.name);
-            if (stream.seat() != null && stream.seat().lacksRowOfPeer()) {
-                return "it lacks the record that another site has seen. Give all sites the same --arbiter."
-                        + " If etcd has lost the record, start all sites, so that the original writes it again";
-            }
-            if (row != null
-                    && lacks(stream.report(), row)
-                    && site.links.stream().allMatch(link -> lacks(stream.reportOf(link), row))) {
-                return "its record has the stream " + PrintableText.of(stream.name)
-                        + ", which no site has. If the record belongs to another link, choose another path in --arbiter."
-                        + " Otherwise restore the stream, or delete the key in etcd";
+    private String find(final ArbiterRecord record, final Map<String, Listing> listings) {
+        if (streams.get(StreamList.NAME).seat() instanceof GroupSeat seat && seat.lacksRowOfPeer()) {
+            return "it lacks the record that another site has seen. Give all sites the same --arbiter."
+                    + " If etcd has lost the record, start all sites, so that the original writes it again";
+        }
+        if (record.former() != null) {
+            return "its record is from an earlier release. Upgrade and start the original, which converts it."
+                    + " If the record belongs to another link, choose another path in --arbiter";
+        }
+        if (record.row() != null && isNowhere(StreamList.NAME, record.row().link())) {
+            return "its record names a list of streams that no site has. If the record belongs to another link, choose another path in --arbiter."
+                    + " Otherwise delete the key in etcd";
+        }
+        for (final Map.Entry<String, Listing> entry : listings.entrySet()) {
+            if (!entry.getValue().isForming()
+                    && isNowhere(entry.getKey(), entry.getValue().streamId())) {
+                return "the link has the stream " + PrintableText.of(entry.getKey())
+                        + ", which no site has. Restore it, or give it up: venation link promote --force PARENT";
             }
         }
         return "";
     }
 
-    private static boolean lacks(final Report report, final Row row) {
+    private boolean isNowhere(final String name, final UUID streamId) {
+        final SiteStream stream = streams.get(name);
+        return stream != null
+                && lacks(stream.report(), streamId)
+                && site.links.stream().allMatch(link -> lacks(stream.reportOf(link), streamId));
+    }
+
+    private static boolean lacks(final Report report, final UUID streamId) {
         return report != null
                 && report.kind() != Report.Kind.UNKNOWN
-                && (report.journal() == null || !row.describes(report.journal().streamId()));
+                && (report.journal() == null || !report.journal().streamId().equals(streamId));
     }
 }

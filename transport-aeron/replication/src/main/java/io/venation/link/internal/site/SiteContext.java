@@ -1,11 +1,14 @@
 package io.venation.link.internal.site;
 
+import io.venation.journal.internal.Refusals;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.source.Source;
 import io.venation.link.internal.wire.ReportExchange;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,6 +32,9 @@ final class SiteContext {
     long promotedNs;
 
     private final AtomicBoolean hasNews = new AtomicBoolean(true);
+    /** The directory of the list of the streams; null before the first listing, and without one. */
+    private Path list;
+
     private long version;
     private boolean isHurried;
 
@@ -38,20 +44,46 @@ final class SiteContext {
         this.source = source;
     }
 
-    /** Returns whether the streams move together without an arbiter, so that the site has a {@link StreamList}. */
+    /** Returns whether the streams move together, so that the site has a {@link StreamList}. */
     boolean hasList() {
-        return options.arbitration() == null && options.directories().together() != null;
+        return options.arbitration() != null || options.directories().together() != null;
     }
 
     /** The list comes last, because its first decision depends on the other streams. */
     List<Path> directories() throws IOException {
         final List<Path> listed = options.directories().list();
-        return hasList()
-                ? Stream.concat(
-                                listed.stream(),
-                                Stream.of(options.directories().together().resolve(StreamList.NAME)))
-                        .toList()
-                : listed;
+        if (!hasList()) {
+            return listed;
+        }
+        list = list == null ? placeList(listed) : list;
+        return Stream.concat(listed.stream(), Stream.of(list)).toList();
+    }
+
+    /**
+     * Finds the list, or chooses its place. Named directories can share their parent with another link, so the name of the arbiter is part of
+     * that place. If the parent is not writable, the list goes into the first of them.
+     */
+    private Path placeList(final List<Path> listed) {
+        final Path together = options.directories().together();
+        if (options.arbitration() == null) {
+            return together.resolve(StreamList.NAME);
+        }
+        final String own =
+                ".arbiter-" + HexFormat.of().toHexDigits(options.arbitration().name());
+        final List<Path> streams = listed.stream()
+                .map(stream -> stream.toAbsolutePath().normalize())
+                .toList();
+        final List<Path> places = new ArrayList<>(together == null ? List.of() : List.of(together));
+        streams.forEach(stream -> places.addAll(List.of(stream.resolveSibling(own), stream.resolve(Refusals.SERVICE))));
+        if (together == null) {
+            streams.forEach(stream -> places.add(stream.getParent()));
+        }
+        final Path parent = places.getFirst().getParent();
+        return places.stream()
+                .filter(place -> Files.isDirectory(place.resolve(StreamList.NAME)))
+                .findFirst()
+                .orElse(places.get(together != null || Files.isWritable(parent) || Files.notExists(parent) ? 0 : 1))
+                .resolve(StreamList.NAME);
     }
 
     /** Makes the next round of decisions due. Any thread, which must then wake that of the site. */

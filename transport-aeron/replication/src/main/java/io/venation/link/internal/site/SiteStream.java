@@ -15,7 +15,6 @@ import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.link.internal.FileErrors;
-import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.request.LocalCall;
 import io.venation.link.internal.request.Order;
@@ -72,9 +71,6 @@ final class SiteStream extends StreamContext implements AutoCloseable {
     /** Null without an arbiter or a journal. */
     private Seat seat;
 
-    /** When this site has last had a journal, or has begun to run the stream. */
-    private long openNs;
-
     private boolean mayHavePlan;
     private Report report;
 
@@ -94,36 +90,19 @@ final class SiteStream extends StreamContext implements AutoCloseable {
         super(site, name, directory);
         report = Report.of(site.options.name(), Report.Kind.UNKNOWN);
         wake();
-        openNs = dueNs;
     }
 
     Seat seat() {
         return isOpen() ? seat : null;
     }
 
-    /** Returns for how long this site has known no working original. */
-    long unservedNs(final long nowNs) {
-        return seat() == null ? nowNs - openNs : seat.unservedNs(nowNs);
-    }
-
     private Optional<UUID> recordedEpoch() {
-        return Optional.ofNullable(seat()).map(Seat::row).map(ArbiterRecord.Row::epochId);
+        return Optional.ofNullable(seat()).map(Seat::namedEpoch);
     }
 
-    /** Enters the epoch that the arbiter has recorded for this site, unless a writer has not stopped yet. */
-    void takeOver() throws IOException {
+    /** Releases the journal, so that its seat can take it over. */
+    void stopFollowing() {
         following.stop();
-        if (!FrameJournal.hasWriter(directory)) {
-            try (FrameJournal journal = following.openJournal()) {
-                seat.takeOver(journal);
-            }
-            wake();
-        }
-    }
-
-    /** Opens the journal of an original for this site's own frames. */
-    FrameJournal openJournal() throws IOException {
-        return following.openJournal();
     }
 
     /** Begins a promotion that this site asks for itself. */
@@ -292,7 +271,10 @@ final class SiteStream extends StreamContext implements AutoCloseable {
             final long nowNs = site.env.clock().nanoTime();
             identityNs = nowNs - IDENTITY_NS; // due in this turn, which has read the clock earlier
             resumption.onOpened(nowNs);
-            seat = site.options.arbitration() == null ? null : new Seat(this, site.options.arbitration(), nowNs);
+            final ArbiterSettings settings = site.options.arbitration();
+            seat = settings == null
+                    ? null
+                    : isList() ? new GroupSeat(this, settings, nowNs) : new StreamSeat(this, settings, nowNs);
             if (seat != null) {
                 attempt(seat::doubtRole);
             }
@@ -343,8 +325,8 @@ final class SiteStream extends StreamContext implements AutoCloseable {
     private void takeRole(final long nowNs) throws IOException {
         checkIdentity(nowNs);
         final List<Heard> heard = meetPeers();
-        if (seat != null) {
-            seat.hear(heard);
+        if (seat instanceof GroupSeat group) {
+            group.hear(heard);
         }
         resumption.decide(heard, nowNs);
         roles.decide(heard, nowNs);
@@ -519,8 +501,8 @@ final class SiteStream extends StreamContext implements AutoCloseable {
                         .map(other -> other.inquiry().question())
                         .toList()
                 : report.inquiry().answered();
-        final long generation = isCurrent && seat() != null
-                ? seat.generation()
+        final long generation = isCurrent && seat() instanceof GroupSeat group
+                ? group.generation()
                 : report.inquiry().generation();
         final Report next = new Report(
                 site.options.name(),
@@ -558,7 +540,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
         following.stop();
         site.group.onClosed(name);
         if (served != null) {
-            openNs = site.env.clock().nanoTime();
+
             site.source.remove(served);
             served = null;
         }

@@ -71,7 +71,8 @@ abstract class StreamContext {
     }
 
     final boolean allows(final Order order) {
-        return site.options.allows(order) || orders.contains(order) || site.group.allows(name, order);
+        return !(order == Order.RESTART && isList()) // a list with a gap would lack streams
+                && (site.options.allows(order) || orders.contains(order) || site.group.allows(name, order));
     }
 
     final void log(final String event) {

@@ -31,8 +31,8 @@ public interface StreamDirectories {
     default void add(final String name) throws IOException {}
 
     /**
-     * Returns the parent of all listed directories, to give all streams one original without an arbiter. The site keeps the list of the
-     * streams in {@code .streams} there. The default is null, so each stream has its own original.
+     * Returns the parent in which the site keeps {@code .streams}, the list of its streams. Without an arbiter, that gives them one
+     * original. The default is null: each stream then has its own original, or a site with an arbiter chooses a place.
      */
     default Path together() {
         return null;

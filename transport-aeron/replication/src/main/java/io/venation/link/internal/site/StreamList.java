@@ -2,44 +2,58 @@ package io.venation.link.internal.site;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
-import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
+import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.read.FrameCursor;
-import io.venation.seal.internal.FrameSealer;
 import io.venation.store.StoreException;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Reads and writes the internal stream of {@code --together}. Each frame is a line that creates or deletes a stream. One thread. */
+/**
+ * Reads the internal stream that names the streams of a group. It knows each durable {@link ListEntry}, and tells which of them are
+ * <i>committed</i>: no site can become the original without those, except by force. One thread.
+ */
 public final class StreamList implements AutoCloseable {
-    /** Of the stream, and of its directory beside the others. */
+    /** Of the stream, and of its directory. */
     public static final String NAME = ".streams";
 
-    private static final Pattern ENTRY = Pattern.compile(
-            "1 (?:create|delete (?<id>\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})) (?<name>[^/]+)\n");
+    /** A summary repeats so many deletions. */
+    private static final int DELETED_LIMIT = 1_024;
 
     private final Path directory;
     private final FrameCursor cursor;
-    private final Set<String> names = new TreeSet<>();
-    private final Set<UUID> deleted = new HashSet<>();
+    private final Map<String, Listing> listings = new TreeMap<>();
+
+    // Each with the frame of its last change. A round is no change.
+    private final Map<String, Long> names = new TreeMap<>();
+    private final SequencedMap<UUID, Long> deleted = new LinkedHashMap<>();
+
+    private long changedEnd;
+    private long committedEnd;
+
+    /** The frames of the last summary. */
+    private long summaryFirst;
+
+    private long summaryEnd;
+    private boolean isRead;
 
     StreamList(final Path directory, final FrameKernels kernels) throws IOException {
         this.directory = directory;
         cursor = new FrameCursor(directory, StreamContent.BYTES, kernels);
+        cursor.limit().readsUnacknowledged(true);
     }
 
     /** Returns the directory of the list beside a stream. Returns null if there is none, or the stream's site runs without it. */
@@ -53,41 +67,19 @@ public final class StreamList implements AutoCloseable {
                 : null;
     }
 
-    static String creation(final String name) {
-        return "1 create " + name + "\n";
-    }
-
-    static String deletion(final String name, final UUID streamId) {
-        return "1 delete " + streamId + " " + name + "\n";
-    }
-
-    /** Appends entries. They are durable when the journal is closed. */
-    static void append(final FrameJournal journal, final FrameKernels kernels, final List<String> entries)
-            throws IOException {
-        journal.declare(StreamContent.BYTES);
-        final FrameSealer sealer = new FrameSealer(kernels, journal.suite(), true);
-        try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment frame = arena.allocate(SealedFrameLayout.STRIDE, Long.SIZE);
-            for (final String entry : entries) {
-                final byte[] bytes = entry.getBytes(UTF_8);
-                frame.fill((byte) 0).asByteBuffer().put(SealedFrameLayout.FRAME_OFFSET, bytes);
-                sealer.seal(frame.address(), SealedFrameLayout.STRIDE, 1, journal.next(), new int[] {bytes.length});
-                if (journal.append(frame.address(), SealedFrameLayout.STRIDE, 1) < 0) {
-                    throw new IOException("the disk is full, or has failed");
-                }
-            }
-        }
-    }
-
-    /** Applies the entries that are acknowledged. After a rewind, it begins again. */
+    /** Applies the durable entries. After a rewind, it begins again. */
     void update() throws IOException {
-        if (cursor.generation() != cursor.control().generation()) {
+        final JournalControl control = cursor.control();
+        isRead = false;
+        if (cursor.generation() != control.generation() || cursor.next() < control.first()) {
             cursor.ignoreForks();
-            cursor.moveTo(0);
+            cursor.moveTo(control.first());
             names.clear();
+            listings.clear();
             deleted.clear();
+            changedEnd = committedEnd = summaryFirst = summaryEnd = 0;
         }
-        for (final long end = Watermark.of(cursor.control()); cursor.next() < end; cursor.advance()) {
+        for (final long end = control.durable(); cursor.next() < end; cursor.advance()) {
             final int count = cursor.fetch();
             if (count == 0 || count == FrameCursor.REWOUND) {
                 return;
@@ -98,35 +90,126 @@ public final class StreamList implements AutoCloseable {
             }
             final byte[] bytes = new byte[cursor.payloadLength()];
             new UnsafeBuffer(cursor.payloadAddress(), bytes.length).getBytes(0, bytes);
-            apply(ENTRY.matcher(new String(bytes, UTF_8)));
+            try {
+                ListEntry.parse(new String(bytes, UTF_8)).forEach(this::apply);
+            } catch (final IllegalArgumentException _) {
+                throw new StoreException(
+                        directory, "entry " + cursor.next() + " is from a later release or from another program");
+            }
+        }
+        isRead = control.expectedEnd() <= control.durable();
+    }
+
+    private void apply(final ListEntry entry) {
+        switch (entry) {
+            case ListEntry.Creation(String name) -> names.computeIfAbsent(name, _ -> change());
+            case ListEntry.Omission(String name) -> omit(name);
+            case ListEntry.Removal(UUID streamId, String name) -> {
+                deleted.computeIfAbsent(streamId, _ -> change());
+
+                if (!listings.containsKey(name) || listings.get(name).streamId().equals(streamId)) {
+                    omit(name);
+                }
+            }
+            case ListEntry.Update(String name, Listing listing) -> {
+                if (!listing.equals(listings.put(name, listing))) {
+                    names.put(name, change());
+                }
+            }
+            case ListEntry.Round(String name, UUID epochId, long end) ->
+                listings.computeIfPresent(name, (_, listing) -> listing.reaching(epochId, end));
+            case ListEntry.Summary(long first) -> {
+                summaryFirst = first;
+                summaryEnd = cursor.next() + 1;
+            }
         }
     }
 
-    private void apply(final Matcher entry) throws StoreException {
-        if (!entry.matches()) {
-            throw new StoreException(
-                    directory, "entry " + cursor.next() + " is from a later release or from another program");
-        }
-        if (entry.group("id") == null) {
-            names.add(entry.group("name"));
-        } else {
-            names.remove(entry.group("name"));
-            deleted.add(UUID.fromString(entry.group("id")));
+    private void omit(final String name) {
+        listings.remove(name);
+        if (names.remove(name) != null) {
+            change();
         }
     }
 
-    /** Returns whether each entry is applied. */
+    private long change() {
+        changedEnd = cursor.next() + 1;
+        return cursor.next();
+    }
+
+    /** Notes that the frames before a sequence are committed. */
+    void commit(final long end) {
+        committedEnd = end;
+    }
+
+    /** Commits the frames that another site has, as without an arbiter. */
+    void commitAcknowledged() {
+        commit(Watermark.of(cursor.control()));
+    }
+
+    /** Returns whether the last update has applied each entry. */
+    boolean isRead() {
+        return isRead;
+    }
+
+    /** Returns the end of the last frame that has more than rounds. */
+    long changedEnd() {
+        return changedEnd;
+    }
+
+    /** Returns whether each entry is applied, and each change is committed. */
     boolean isComplete() {
-        return cursor.next()
-                >= Math.max(cursor.control().written(), cursor.control().expectedEnd());
+        return isRead && changedEnd <= committedEnd;
     }
 
     Set<String> names() {
-        return names;
+        return names.keySet();
     }
 
+    Map<String, Listing> listings() {
+        return listings;
+    }
+
+    boolean isCommitted(final String name) {
+        return names.getOrDefault(name, Long.MAX_VALUE) < committedEnd;
+    }
+
+    /** Returns whether the deletion of a stream is committed. */
     boolean isDeleted(final UUID streamId) {
-        return deleted.contains(streamId);
+        return deleted.getOrDefault(streamId, Long.MAX_VALUE) < committedEnd;
+    }
+
+    boolean hasDeletion(final UUID streamId) {
+        return deleted.containsKey(streamId);
+    }
+
+    /** Returns entries that repeat all earlier ones, if a segment has passed since the last such entries. Otherwise returns none. */
+    List<ListEntry> summary() {
+        final List<ListEntry> entries = new ArrayList<>();
+        if (cursor.next() - summaryEnd >= cursor.control().header().segmentFrames()) {
+            deleted.keySet().stream()
+                    .skip(Math.max(0, deleted.size() - DELETED_LIMIT))
+                    .forEach(streamId -> entries.add(new ListEntry.Removal(streamId, "")));
+            names.keySet()
+                    .forEach(name -> entries.add(
+                            listings.containsKey(name)
+                                    ? new ListEntry.Update(name, listings.get(name))
+                                    : new ListEntry.Creation(name)));
+            entries.add(new ListEntry.Summary(cursor.next()));
+        }
+        return entries;
+    }
+
+    /** Deletes the segments before a committed summary, except for the last one. A site that was down for a short time needs that. */
+    void shorten() throws IOException {
+        final JournalControl control = cursor.control();
+        final long first =
+                control.header().segmentOf(summaryFirst) - control.header().segmentFrames();
+        if (summaryEnd <= committedEnd && first > control.first()) {
+            control.update(state -> state.first = Math.max(state.first, first));
+            SegmentFiles.delete(directory, SegmentFiles.PREFIX, 0, first);
+            SegmentFiles.delete(directory, SegmentFiles.HEADS_PREFIX, 0, first);
+        }
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.venation.link.internal.site;
 
-import io.venation.journal.FrameJournal;
-import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.Watermark;
@@ -23,32 +21,35 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 
 /**
- * Keeps the streams together without an arbiter. The owner is the original of the {@link StreamList}, and each promotion moves that
- * stream first. A creation or deletion acts when its entry is acknowledged, so an original that was replaced changes nothing. One thread.
+ * Keeps the streams together. The owner is the original of the {@link StreamList}, and each promotion moves that stream first. A creation or
+ * deletion acts when its entry is committed, so an original that was replaced changes nothing. Without an arbiter, an entry is committed when
+ * it is acknowledged. One thread.
  */
-final class Together implements Ownership {
+class Together implements Ownership {
     /** The mark of an arbiter is odd. */
     private static final int MARK = 2;
 
-    private static final long TURN_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    static final long TURN_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final SiteContext site;
-    private final StreamTable streams;
-    private final Catalog catalog;
-    private final Gathering gathering = new Gathering();
+    final SiteContext site;
+    final StreamTable streams;
+    final Catalog catalog;
+    final ListWriter writer;
+    final Gathering gathering = new Gathering();
 
     /** The streams without a journal that this owner has added to the list. */
     private final Set<String> added = new HashSet<>();
 
     /** Null without a journal. */
-    private StreamList list;
+    StreamList list;
 
-    private long turnNs;
+    long turnNs;
 
     Together(final SiteContext site, final StreamTable streams) {
         this.site = site;
         this.streams = streams;
         catalog = new Catalog(site, streams);
+        writer = new ListWriter(site.env);
         turnNs = site.env.clock().nanoTime() - TURN_NS;
     }
 
@@ -118,7 +119,7 @@ final class Together implements Ownership {
 
     @Override
     public boolean mayCreate(final String name) {
-        return name.equals(StreamList.NAME) || (isOwner() && list.names().contains(name));
+        return name.equals(StreamList.NAME) || (isOwner() && list.isCommitted(name));
     }
 
     @Override
@@ -173,56 +174,78 @@ final class Together implements Ownership {
         turnNs = nowNs;
         final SiteStream own = streams.get(StreamList.NAME);
         if (own.streamId() != null) {
-            own.attempt(() -> follow(own, nowNs));
+            own.attempt(() -> {
+                writer.check(nowNs);
+                final boolean isIdle = writer.isIdle(nowNs);
+                read(own);
+                list.commitAcknowledged();
+                follow(nowNs);
+                // An entry that waits for a peer would act at an unknown time.
+                if (isIdle
+                        && isOwner()
+                        && !own.served.control.awaitsPeers()
+                        && (site.links.isEmpty()
+                                || Watermark.isAlone(own.served.control.state())
+                                || own.served.control.peers().stream().anyMatch(PeerStatus::isStreaming))) {
+                    writer.append(own, namingEntries());
+                }
+            });
         }
-        added.removeIf(name ->
-                !isOwner() || streams.get(name) == null || streams.get(name).streamId() != null);
-        for (final SiteStream stream : streams.all()) {
-            stream.attempt(() -> gathering.pull(stream, stream.isWritable(), isWanted(stream), nowNs));
-        }
+        gather(isOwner(), nowNs);
         return 0;
     }
 
-    private void follow(final SiteStream own, final long nowNs) throws IOException {
+    /** Applies the new entries of an open list. */
+    final void read(final SiteStream own) throws IOException {
         list = list == null ? new StreamList(own.directory, site.env.kernels()) : list;
-        final JournalControl control = own.served.control;
-        if (isOwner()) {
-            control.requireSites(site.links.isEmpty() ? 0 : 1, true);
+        if (own.isWritable()) {
+            own.served.control.requireSites(site.links.isEmpty() ? 0 : 1, true);
         }
         list.update();
-        catalog.follow(list.names(), nowNs);
-        // An entry that waits for a peer would act at an unknown time.
-        if (isOwner()
-                && list.isComplete()
-                && (site.links.isEmpty()
-                        || Watermark.isAlone(control.state())
-                        || control.peers().stream().anyMatch(PeerStatus::isStreaming))) {
-            append(own);
+    }
+
+    /** Adds and deletes streams as the list says. */
+    final void follow(final long nowNs) {
+        catalog.follow(
+                list.names().stream()
+                        .filter(name ->
+                                list.isCommitted(name) || list.listings().containsKey(name))
+                        .toList(),
+                nowNs);
+    }
+
+    /** Lets the original of the list ask for the streams that other sites lead. */
+    final void gather(final boolean leads, final long nowNs) {
+        added.removeIf(name ->
+                !isOwner() || streams.get(name) == null || streams.get(name).streamId() != null);
+        for (final SiteStream stream : streams.all()) {
+            if (!stream.isList()) {
+                stream.attempt(() -> gathering.pull(stream, leads && isAtPartner(stream), false, nowNs));
+            }
         }
     }
 
-    private void append(final SiteStream own) throws IOException {
-        final List<String> entries = new ArrayList<>();
-        final Set<String> wanted = new HashSet<>();
+    /** Returns the creations and deletions that the owner wants, unless earlier ones are not committed yet. */
+    final List<ListEntry> namingEntries() {
+        final List<ListEntry> entries = new ArrayList<>();
+        if (!list.isComplete()) {
+            return entries;
+        }
         for (final SiteStream stream : streams.all()) {
             final UUID streamId = stream.streamId();
             if (stream.isList() || (streamId != null && isDeleted(streamId))) {
                 continue;
             }
             if (stream.isWritable() && stream.allows(Order.DELETE)) {
-                entries.add(StreamList.deletion(stream.name, streamId));
+                entries.add(new ListEntry.Removal(streamId, stream.name));
             } else if (!list.names().contains(stream.name)
-                    && (streamId != null || (stream.isCreationAsked() && wanted.add(stream.name)))) {
-                entries.add(StreamList.creation(stream.name));
+                    && (streamId != null || (!mayCreate(stream.name) && stream.isCreationAsked()))) {
+                entries.add(new ListEntry.Creation(stream.name));
+                added.add(stream.name);
             }
         }
-        onlyAtPeers().forEach(name -> entries.add(StreamList.creation(name)));
-        if (!entries.isEmpty()) {
-            try (FrameJournal journal = own.openJournal()) {
-                StreamList.append(journal, site.env.kernels(), entries);
-            }
-            added.addAll(wanted);
-        }
+        onlyAtPeers().forEach(name -> entries.add(new ListEntry.Creation(name)));
+        return entries;
     }
 
     /** Returns the unlisted streams whose original is a peer, such as those from before the list. */
@@ -244,20 +267,19 @@ final class Together implements Ownership {
     }
 
     /** A site without {@code --together} keeps its streams. */
-    private static boolean isPartner(final Report report) {
+    private boolean isPartner(final Report report) {
         return report.journal() != null
                 && report.journal().isOriginal()
-                && report.inquiry().arbiter() == MARK;
+                && report.inquiry().arbiter() == mark();
     }
 
-    private boolean isWanted(final SiteStream stream) {
-        return isOwner()
-                && stream.streamId() != null
+    private boolean isAtPartner(final SiteStream stream) {
+        return stream.streamId() != null
                 && !stream.isWritable()
                 && site.links.stream()
                         .map(stream::reportOf)
                         .filter(Objects::nonNull)
-                        .anyMatch(Together::isPartner);
+                        .anyMatch(this::isPartner);
     }
 
     @Override
@@ -271,6 +293,6 @@ final class Together implements Ownership {
 
     @Override
     public void close() {
-        catalog.close();
+        CloseHelper.closeAll(writer, catalog);
     }
 }

@@ -5,8 +5,9 @@
  * <pre>
  *   SiteStreams                                    the turns of the site's thread
  *   Arbitration, Together                          move, create and delete the streams of a group
+ *   ListedStreams, RecordMigration                 let the streams follow the record of an arbiter
  *   StreamTable, SiteStream                        open the streams, and make their reports
- *   RoleChanges, Calls, Following, Seat            the parts of one stream
+ *   RoleChanges, Calls, Following, the seats       the parts of one stream
  *   StreamContext, SiteContext, Group              what those parts know
  * </pre>
  *

@@ -119,11 +119,19 @@ final class Roles {
                 : promoted.contains(host)
                         || isRecorded(epoch)
                         || (epoch.cause() == StreamEpoch.Cause.SWITCHOVER
-                                && (world.has(LinkFault.SECOND_STREAM) || world.has(LinkFault.TOGETHER)));
+                                && (world.has(LinkFault.SECOND_STREAM)
+                                        || world.has(LinkFault.TOGETHER)
+                                        || leadsList(host)));
         if (!isAllowed) {
             world.fail(host + " has made itself the original");
         }
         return reign;
+    }
+
+    /** Such a site gathers the streams. */
+    private static boolean leadsList(final Host host) {
+        final SiteState list = StoredState.read(host.disk, SecondStream.LIST);
+        return list != null && list.role().leads();
     }
 
     /** The operator can have replaced the row meanwhile, or the arbiter can have lost it. */

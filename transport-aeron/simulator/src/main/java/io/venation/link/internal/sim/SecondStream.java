@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Creates and deletes an empty stream that moves together with the main one, and checks that all sites agree on it. */
 final class SecondStream {
     static final String DIRECTORY = "/prices";
-    private static final String LIST = "/" + StreamList.NAME;
+    static final String LIST = "/" + StreamList.NAME;
 
     private final LinkWorld world;
 

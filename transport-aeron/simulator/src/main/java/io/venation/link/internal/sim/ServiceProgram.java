@@ -84,7 +84,7 @@ final class ServiceProgram extends Program {
 
         @Override
         public Path together() {
-            return world.has(LinkFault.TOGETHER) ? directory.getParent() : null;
+            return world.has(LinkFault.TOGETHER) || world.arbiter != null ? directory.getParent() : null;
         }
     }
 

@@ -5,7 +5,10 @@ import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.peer.OwnSite;
 import io.venation.link.internal.sim.Messages.Message;
+import io.venation.link.internal.site.StreamList;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,12 +35,13 @@ final class SetAudit {
         this.world = world;
     }
 
-    /** Returns the site that has, or has had, a directory; null if the audit has never seen it. */
+    /** Returns the site that has, or has had, a directory of the list; null if the audit has never seen it. */
     private Host ownerOf(final long tag) {
         if (!owners.containsKey(tag)) {
             for (final Host host : world.machines) {
-                try (JournalControl control = JournalControl.open(host.directory())) {
-                    owners.put(new OwnSite(host.directory(), control).facts().tag(), host);
+                final Path list = host.directory().resolveSibling(StreamList.NAME);
+                try (JournalControl control = JournalControl.open(list)) {
+                    owners.put(new OwnSite(list, control).facts().tag(), host);
                 } catch (final IOException _) {
                     // it has no journal
                 }
@@ -66,7 +70,7 @@ final class SetAudit {
         final Host next = ownerOf(row.original());
         if (next != null
                 && next.holdings.state != null
-                && next.holdings.state.epoch().id().equals(row.epochId())
+                && next.holdings.state.role().leads()
                 && next.holdings.state.epoch().cause() == StreamEpoch.Cause.SWITCHOVER) {
             original = next; // the operator can choose a site that keeps less, or has restarted
         }
@@ -110,9 +114,17 @@ final class SetAudit {
         }
     }
 
+    /** Returns whether the list of the recorded original has an epoch of the main stream, and that site is in it. */
     boolean isRecorded(final StreamEpoch epoch) {
         final Row row = world.arbiter == null ? null : world.arbiter.row();
-        return row != null && row.epochId().equals(epoch.id());
+        final Host owner = row == null ? null : ownerOf(row.original());
+        return owner != null
+                && owner.holdings.state != null
+                && owner.holdings.state.epoch().equals(epoch)
+                && owner.disk.files(SecondStream.LIST).stream()
+                        .filter(file -> file.contains("/frames-") || file.contains("/pending-"))
+                        .anyMatch(file -> new String(owner.disk.read(file), StandardCharsets.ISO_8859_1)
+                                .contains(" " + epoch.id() + " "));
     }
 
     /** Checks the stream of the last original. */

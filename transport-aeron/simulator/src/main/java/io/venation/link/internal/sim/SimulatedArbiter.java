@@ -28,7 +28,20 @@ final class SimulatedArbiter {
 
     /** Holds the record of one etcd. */
     private static final class Server {
+        final long cluster;
         byte[] value = {};
+
+        Server(final long cluster) {
+            this.cluster = cluster;
+        }
+
+        Row rowOf(final byte[] bytes) {
+            try {
+                return ArbiterRecord.decode(bytes, cluster).row();
+            } catch (final IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 
     private final LinkWorld world;
@@ -48,7 +61,7 @@ final class SimulatedArbiter {
     /** By site: the server in its settings, if that is not the {@link #server} any more. */
     private final Map<Host, Server> formerServers = new HashMap<>();
 
-    private Server server = new Server();
+    private Server server = new Server(1);
     private byte[] backup = {};
 
     /** The row with the highest generation at any server; null before the first, and from its loss until the next. */
@@ -82,7 +95,10 @@ final class SimulatedArbiter {
                 }
                 final Supplier<byte[]> request =
                         () -> Arrays.equals(expected, own.value) ? set(program.host, own, next) : own.value;
-                if (!isHealed && !program.mount.isKilled() && changesSet(next) && world.chance(2 * faultPercent)) {
+                if (!isHealed
+                        && !program.mount.isKilled()
+                        && changesSet(own.rowOf(next))
+                        && world.chance(2 * faultPercent)) {
                     held.put(program.host, request);
                     if (world.chance(50)) {
                         program.mount.killAfter(1);
@@ -91,12 +107,16 @@ final class SimulatedArbiter {
                 }
                 return send(program, request);
             }
+
+            @Override
+            public long cluster() {
+                return own.cluster;
+            }
         };
         return new ArbiterSettings(client, 1, minimum, TimeUnit.SECONDS.toNanos(2));
     }
 
-    private boolean changesSet(final byte[] next) {
-        final Row wanted = rowOf(next);
+    private boolean changesSet(final Row wanted) {
         return row() != null && wanted != null && !row().members().equals(wanted.members());
     }
 
@@ -133,8 +153,8 @@ final class SimulatedArbiter {
 
     private byte[] set(final Host host, final Server own, final byte[] next) {
         final Row before = row;
-        final Row former = rowOf(own.value);
-        final Row written = rowOf(next);
+        final Row former = own.rowOf(own.value);
+        final Row written = own.rowOf(next);
         own.value = next;
         if (written == null ? Objects.equals(former, row) : written.generation() >= highestGeneration) {
             row = written;
@@ -148,17 +168,9 @@ final class SimulatedArbiter {
         return next;
     }
 
-    /** Returns the true row of the stream, or null. */
+    /** Returns the true row, or null. */
     Row row() {
         return row;
-    }
-
-    private static Row rowOf(final byte[] bytes) {
-        try {
-            return ArbiterRecord.decode(bytes).rows().get(Host.STREAM);
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     void step() {
@@ -208,7 +220,7 @@ final class SimulatedArbiter {
     }
 
     private void backUpOrRestore() {
-        final Row older = rowOf(backup);
+        final Row older = server.rowOf(backup);
         if (older == null) {
             backup = server.value;
         } else if (row != null
@@ -223,7 +235,7 @@ final class SimulatedArbiter {
     }
 
     private boolean hasSeenRow(final Host host) {
-        final SiteState state = host.holdings.state;
+        final SiteState state = StoredState.read(host.disk, SecondStream.LIST);
         return state != null && state.members != null && state.members.generation() >= row.generation();
     }
 
@@ -233,7 +245,9 @@ final class SimulatedArbiter {
             formerServers.put(host, server);
             at(world.soon(host.holdings.isOriginal() ? 500 : 12_000), () -> redirect(host));
         }
-        server = new Server();
+        final byte[] snapshot = server.value;
+        server = new Server(2);
+        server.value = world.chance(50) ? snapshot : server.value;
         hasMoved = true;
         hasLostRecord = true;
     }

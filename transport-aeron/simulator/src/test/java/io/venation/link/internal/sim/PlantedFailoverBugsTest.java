@@ -1,6 +1,5 @@
 package io.venation.link.internal.sim;
 
-import java.lang.classfile.CodeBuilder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -9,19 +8,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Shows that the audit finds a break of each rule of automatic failover. */
 @Tag("slow")
 final class PlantedFailoverBugsTest {
-    private static final String SEAT = "io.venation.link.internal.site.Seat";
+    private static final String SITE = "io.venation.link.internal.site.";
     private static final String BROKEN = "acknowledged as in-sync";
 
     /** The bugs are: a read ends the wait for a site, any copy takes over, and a site is admitted before it has caught up. */
     @ParameterizedTest
-    @CsvSource({"mayStopAwaiting(, 304", "isMember(, 1563", "hasCaughtUp(, 48"})
-    void shouldFindConditionThatAlwaysHolds(final String method, final long seed) throws ReflectiveOperationException {
-        new PlantedBug(SEAT, method, code -> code.iconst_1().ireturn()).assertFound(seed, BROKEN, LinkFault.ARBITER);
+    @CsvSource({"GroupSeat, mayStopAwaiting(, 304", "GroupSeat, isMember(, 1563", "StreamSeat, hasCaughtUp(, 48"})
+    void shouldFindConditionThatAlwaysHolds(final String type, final String method, final long seed)
+            throws ReflectiveOperationException {
+        new PlantedBug(SITE + type, method, code -> code.iconst_1().ireturn())
+                .assertFound(seed, BROKEN, LinkFault.ARBITER);
     }
 
     @Test
     void shouldFindSiteThatIsAdmittedWithoutBeingAwaited() throws ReflectiveOperationException {
-        new PlantedBug(SEAT, "await(", CodeBuilder::return_).assertFound(34, BROKEN, LinkFault.ARBITER);
+        new PlantedBug(
+                        SITE + "StreamSeat",
+                        "hasAdmitted(",
+                        code -> code.iconst_1().ireturn())
+                .assertFound(34, BROKEN, LinkFault.ARBITER);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.EtcdArbiter;
 import io.venation.link.internal.arbiter.RecordClient;
+import io.venation.link.internal.site.StreamList;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,33 +59,36 @@ public final class LinkArbiterCommand extends StorageCommand {
     }
 
     private ArbiterRecord change(final ArbiterRecord record) {
-        if (record.rows().isEmpty() && pauses) { // a wrong path must not look like a pause
+        if (record.isEmpty() && pauses) { // a wrong path must not look like a pause
             throw new IllegalStateException("it records no stream. Check the path of the URL");
         }
         return new ArbiterRecord(
-                record.owner(), pauses || (record.isPaused() && !resumes), record.rows(), record.deleted());
+                pauses || (record.isPaused() && !resumes), record.isReleased(), record.row(), record.former());
     }
 
     private void print(final ArbiterRecord record) {
         record Row(UUID epochId, int inSyncSites, String name) {}
         record Report(boolean isPaused, List<Row> streams) {}
         final List<Row> streams = new ArrayList<>();
-        record.rows().forEach((name, row) -> {
-            streams.add(new Row(row.epochId(), row.members().size(), name));
-            if (!json()) {
-                console()
-                        .line(PrintableText.of(name) + ": "
-                                + (row.members().size() == 1
-                                        ? "only the original is"
-                                        : row.members().size() + " sites are")
-                                + " in sync");
-            }
-        });
+        if (record.row() != null) {
+            streams.add(new Row(record.row().epochId(), record.row().members().size(), StreamList.NAME));
+        } else if (record.former() != null) {
+            record.former()
+                    .rows()
+                    .forEach((name, row) ->
+                            streams.add(new Row(row.epochId(), row.members().size(), name)));
+        }
+        for (final Row row : json() ? List.<Row>of() : streams) {
+            console()
+                    .line((record.former() == null ? "all streams" : PrintableText.of(row.name())) + ": "
+                            + (row.inSyncSites() == 1 ? "only the original is" : row.inSyncSites() + " sites are")
+                            + " in sync");
+        }
         console()
                 .line(
                         json()
                                 ? Json.of(new Report(record.isPaused(), streams))
-                                : record.rows().isEmpty()
+                                : streams.isEmpty()
                                         ? "the arbiter records no stream"
                                         : "automatic failover is " + (record.isPaused() ? "paused" : "on"));
     }

@@ -197,8 +197,8 @@ public final class LinkRunCommand extends SiteCommand {
         if (plan.failover != null) {
             plan.failover = plan.failover.withMinInSync(sites.minInSync());
         }
-        final SiteDirectories streams =
-                new SiteDirectories(directories, parent, isTogether ? parent : null, kafka.isGiven());
+        final SiteDirectories streams = new SiteDirectories(
+                directories, parent, isTogether || plan.failover != null ? parent : null, kafka.isGiven());
         plan.directories = streams;
         plan.name = name;
         plan.creates = creates;

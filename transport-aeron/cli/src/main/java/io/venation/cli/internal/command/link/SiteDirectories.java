@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  *
  * @param named  the directories of the command line.
  * @param parent the value of {@code --all-in}, or null.
- * @param together the same with {@code --together}, otherwise null.
+ * @param together the same with {@code --together} or an arbiter, otherwise null.
  */
 record SiteDirectories(List<Path> named, Path parent, Path together, boolean hasTopics) implements StreamDirectories {
     @Override

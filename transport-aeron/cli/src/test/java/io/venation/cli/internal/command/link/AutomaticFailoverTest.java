@@ -90,6 +90,14 @@ final class AutomaticFailoverTest {
         return allStreams(site, state -> state.invitesWriters() && state.members.size() == setSize);
     }
 
+    private boolean leadsOrders(final String site, final int setSize) throws IOException {
+        try (JournalControl control = JournalControl.open(folder.resolve(site).resolve("orders"))) {
+            return control.state().members != null
+                    && control.state().invitesWriters()
+                    && control.state().members.size() == setSize;
+        }
+    }
+
     private boolean isMember(final String site) {
         return allStreams(site, state -> state.members.health().isMember());
     }
@@ -133,7 +141,7 @@ final class AutomaticFailoverTest {
                 STREAMS.forEach(name ->
                         assertEquals("one\ntwo\nthree\nfour\n", at("a/" + name).out("read")));
                 assertContains(
-                        "orders: 2 sites are in sync",
+                        "all streams: 2 sites are in sync",
                         arbiter(etcd.url() + etcd.login()).out());
 
                 assertContains("delete it at its original", at("a/prices").error("delete --yes"));
@@ -142,7 +150,7 @@ final class AutomaticFailoverTest {
             at("b/prices").out("delete --yes");
             at("b/orders").write(SAFE, "five");
             assertEquals(
-                    "orders: only the original is in sync\nautomatic failover is on\n",
+                    "all streams: only the original is in sync\nautomatic failover is on\n",
                     arbiter(etcd.url() + etcd.login()).out());
             assertFalse(Files.exists(folder.resolve("b/prices")));
             at("b/prices").out("create");
@@ -169,7 +177,7 @@ final class AutomaticFailoverTest {
                     a.waitFor(() -> a.err().contains("the arbiter works again"));
 
                     final ArbiterRecord older =
-                            ArbiterRecord.decode(arbiter.read().join());
+                            ArbiterRecord.decode(arbiter.read().join(), arbiter.cluster());
                     final long generation = generation();
                     etcd.control("del /shop");
                     a.waitFor(() -> generation() > generation && leads("a", 2) && isMember("b"));
@@ -184,7 +192,8 @@ final class AutomaticFailoverTest {
                     b.process().destroy();
                     b.process().waitFor();
                 }
-                assertContains("orders: only the original", arbiter(etcd.url()).out());
+                assertContains(
+                        "all streams: only the original", arbiter(etcd.url()).out());
                 write("a", "two");
                 a.process().destroyForcibly().waitFor();
             }
@@ -206,7 +215,7 @@ final class AutomaticFailoverTest {
             final ArbiterRecord older;
             try (Forked b = start("b", etcd)) {
                 createStreams(a, b);
-                older = ArbiterRecord.decode(arbiter.read().join());
+                older = ArbiterRecord.decode(arbiter.read().join(), arbiter.cluster());
             }
             write("a", "one");
             RecordClient.change(arbiter, _ -> older).join();
@@ -232,10 +241,12 @@ final class AutomaticFailoverTest {
                 b.signal("STOP");
                 final CompletableFuture<String> creation =
                         CompletableFuture.supplyAsync(() -> at("a/stocks").out("create"));
-                a.waitFor(() -> arbiter(etcd.url()).out().contains("stocks"));
+                a.waitFor(() -> a.err().contains("stocks: created the stream"));
                 b.signal("CONT");
                 creation.get();
-                assertContains("stocks: 2 sites", arbiter(etcd.url()).out());
+                try (JournalControl stocks = JournalControl.open(folder.resolve("a/stocks"))) {
+                    assertEquals(2, stocks.state().members.size());
+                }
 
                 b.signal("STOP");
                 at("a/orders").write("write --lines --acknowledge durable", "one");
@@ -265,7 +276,7 @@ final class AutomaticFailoverTest {
                             "is paused", arbiter(former.url() + " --pause").out());
                 }
                 try (Forked a = start("a", next)) {
-                    a.waitFor(() -> arbiter(next.url()).out().contains("orders: 2 sites"));
+                    a.waitFor(() -> arbiter(next.url()).out().contains("all streams: 2 sites"));
                     assertContains("is on", arbiter(former.url() + " --resume").out());
                     b.waitFor(() -> at("b/orders").out("status").contains("Give all sites the same --arbiter"));
                     b.process().destroyForcibly().waitFor();
@@ -301,15 +312,20 @@ final class AutomaticFailoverTest {
                 try (DirectoryStream<Path> kept = Files.newDirectoryStream(folder.resolve("a"), ".restored-*")) {
                     assertEquals("one\n", new JournalCommands(kept.iterator().next()).out("read --unacknowledged"));
                 }
-                at("a/stocks").out("create");
+                try (Forked b = start("b", etcd)) {
+                    b.waitFor(() -> b.err().contains("deleted the stream") && leadsOrders("a", 2));
+                    at("a/stocks").out("create");
+                    a.process().destroyForcibly().waitFor();
+                    b.process().destroyForcibly().waitFor();
+                }
             }
+            Files.move(folder.resolve("b/stocks"), folder.resolve("lost"));
             try (Forked b = start("b", etcd)) {
-                b.waitFor(() ->
-                        Files.exists(folder.resolve("b/stocks")) && b.err().contains("deleted the stream"));
+                b.waitFor(() -> b.err().contains("does not take over"));
                 at("b/orders").out("promote --force");
                 at("b/orders").write(SAFE, "two");
                 assertEquals(
-                        "orders: only the original is in sync\nautomatic failover is on\n",
+                        "all streams: only the original is in sync\nautomatic failover is on\n",
                         arbiter(etcd.url()).out());
             }
         }
@@ -326,7 +342,7 @@ final class AutomaticFailoverTest {
                 }
                 at("a/orders").write("write --lines --acknowledge durable", "one");
                 a.waitFor(() -> at("a/orders").out("status").contains("has 1 of the 2 sites"));
-                assertContains("orders: 2 sites", arbiter(etcd.url()).out());
+                assertContains("all streams: 2 sites", arbiter(etcd.url()).out());
                 try (Forked b = start("b", options)) {
                     a.waitFor(() -> leads("a", 2));
                     write("a", "two");
@@ -337,6 +353,50 @@ final class AutomaticFailoverTest {
                 a.waitFor(() -> at("a").run("forget " + addresses.get("b"), "").exitCode() == 0);
                 a.waitFor(() -> leads("a", 1));
                 write("a", "three");
+            }
+        }
+    }
+
+    private Forked startNamed(final String site, final Etcd etcd) throws Exception {
+        return Forked.start(
+                List.of(),
+                Map.of(),
+                ("link run " + folder.resolve(site + "/orders") + " " + folder.resolve(site + "-other/prices")
+                                + " --listen " + addresses.get(site) + " --peer "
+                                + addresses.get(site.equals("a") ? "b" : "a") + " --page 0 --min-in-sync 1 --arbiter "
+                                + etcd.url())
+                        .split(" "));
+    }
+
+    @Test
+    void shouldMoveNamedDirectoriesInDifferentParents() throws Exception {
+        at("a/orders").write("write --lines", "one");
+        at("a-other/prices").write("write --lines", "one");
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false)) {
+            try (Forked b = startNamed("b", etcd)) {
+                try (Forked a = startNamed("a", etcd)) {
+                    a.waitFor(() -> leadsOrders("a", 2));
+                    at("a-other/prices").write(SAFE, "two");
+                    a.process().destroyForcibly().waitFor();
+                }
+                b.waitFor(() -> b.err().contains("prices: took the stream over"));
+                at("b-other/prices").write(SAFE, "three");
+                assertEquals("one\ntwo\nthree\n", at("b-other/prices").out("read"));
+                try (Forked a = startNamed("a", etcd)) {
+                    a.waitFor(() -> leadsOrders("b", 2));
+                    a.process().destroyForcibly().waitFor();
+                }
+                at("b-other/prices").write(SAFE, "lost");
+                b.process().destroyForcibly().waitFor();
+            }
+
+            // These commands do not find the list, so the site must promote it.
+            at("a/orders").out("promote --force");
+            at("a-other/prices").out("promote --force");
+            try (Forked a = startNamed("a", etcd)) {
+                a.waitFor(() -> leadsOrders("a", 1));
+                at("a-other/prices").write(SAFE, "four");
+                assertEquals("one\ntwo\nthree\nfour\n", at("a-other/prices").out("read"));
             }
         }
     }
@@ -358,7 +418,7 @@ final class AutomaticFailoverTest {
                     .start()) {
                 final Log log = site.log("orders");
                 b.waitFor(() ->
-                        log.role().isOriginal() && arbiter(etcd.url()).out().contains("orders: 2 sites"));
+                        log.role().isOriginal() && arbiter(etcd.url()).out().contains("all streams: 2 sites"));
                 b.process().destroyForcibly().waitFor();
                 assertThrows(ExecutionException.class, log.append(new byte[2])::get); // the lost copy misses it
                 Turns.until(() -> at("a/orders").out("status").contains("has 1 of the 2 sites"));
@@ -431,7 +491,7 @@ final class AutomaticFailoverTest {
                 admin.createTopics(List.of(new NewTopic("orders", 1, (short) 2)))
                         .all()
                         .get();
-                Polling.until(() -> arbiter(etcd.url()).out().contains("orders: 2 sites"));
+                Polling.until(() -> arbiter(etcd.url()).out().contains("all streams: 2 sites"));
                 final int original =
                         sites.journals.getFirst().status().get("role").equals("original") ? 0 : 1;
                 sites.kill(1 - original);
@@ -439,7 +499,8 @@ final class AutomaticFailoverTest {
                                 "billing", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0)))
                         .all()
                         .get();
-                assertContains("orders: only the original", arbiter(etcd.url()).out());
+                assertContains(
+                        "all streams: only the original", arbiter(etcd.url()).out());
             }
         }
     }
@@ -468,7 +529,7 @@ final class AutomaticFailoverTest {
     }
 
     private long generation() throws IOException {
-        try (JournalControl control = JournalControl.open(folder.resolve("a/orders"))) {
+        try (JournalControl control = JournalControl.open(folder.resolve("a/.streams"))) {
             return control.state().members.generation();
         }
     }

@@ -25,6 +25,7 @@ final class ProxiedSites implements AutoCloseable {
     boolean isAllIn;
 
     private Path folder;
+    private String stream;
     private final List<String> links = List.of(FreePort.findAddress(), FreePort.findAddress());
     private final List<String> endpoints = List.of(FreePort.findAddress(), FreePort.findAddress());
     private final List<Integer> monitors = List.of(FreePort.find(), FreePort.find());
@@ -33,6 +34,7 @@ final class ProxiedSites implements AutoCloseable {
 
     void start(final Path folder, final String stream) throws Exception {
         this.folder = folder;
+        this.stream = stream;
         String settings = Files.readString(EXAMPLE.resolve("haproxy.cfg")).replace("127.0.0.1:9092", address);
         for (int site = 0; site < 2; site++) {
             journals.add(new JournalCommands(
@@ -68,9 +70,10 @@ final class ProxiedSites implements AutoCloseable {
 
     /** Waits until the other site follows the original, and no site has a warning. */
     void awaitCopy() throws Exception {
-        processes[1 - original].waitFor(() -> processes[1 - original].err().contains("connected to the stream")
-                && journals.get(1 - original).out("status").contains("streaming")
-                && !journals.get(original).out("status").contains("warning"));
+        processes[1 - original].waitFor(
+                () -> processes[1 - original].err().contains("connected to the stream " + stream)
+                        && journals.get(1 - original).out("status").contains("streaming")
+                        && !journals.get(original).out("status").contains("warning"));
     }
 
     void kill(final int site) throws IOException {

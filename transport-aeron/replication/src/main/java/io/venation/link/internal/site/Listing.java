@@ -1,0 +1,34 @@
+package io.venation.link.internal.site;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * What the {@link StreamList} says of one stream that has an arbiter.
+ *
+ * @param epochId     the only one in which the stream acknowledges, apart from its continuations.
+ * @param end         the set has had the frames before it.
+ * @param isForming   whether the stream is new, and has acknowledged nothing.
+ * @param directories the admitted ones, by the tag of their site. While that site is a member, its directory has each acknowledged message.
+ */
+record Listing(UUID streamId, UUID epochId, long end, boolean isForming, Map<Long, Long> directories) {
+    Listing {
+        directories = Collections.unmodifiableMap(new TreeMap<>(directories));
+    }
+
+    /** Returns the listing of a stream that only one directory has. */
+    static Listing of(final UUID streamId, final UUID epochId, final long end, final long site, final long directory) {
+        return new Listing(streamId, epochId, end, false, Map.of(site, directory));
+    }
+
+    boolean admits(final long site, final long directory) {
+        return Objects.equals(directories.get(site), directory);
+    }
+
+    Listing reaching(final UUID nextEpochId, final long nextEnd) {
+        return new Listing(streamId, nextEpochId, nextEnd, isForming, directories);
+    }
+}
