@@ -1,5 +1,7 @@
 package io.venation.link.internal.site;
 
+import java.util.Arrays;
+
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.StreamEpoch;
@@ -36,8 +38,17 @@ final class Arbitration extends Together {
     /** How far the list had come at the last turn. */
     private long progress;
 
-    /** Why this site takes all streams over, from its request until it leads them. Otherwise an empty text. */
-    private String succession = "";
+    /** Whether this site takes all streams over, from its request until it has listed their epochs. */
+    private boolean seizes;
+
+    /** Whether the original had stopped when this site last asked to take over. */
+    private boolean isSuccessor;
+
+    /** Whether a stream that this site leads has failed, as of the last turn of the streams. */
+    private boolean hasFailingStream;
+
+    /** Until then, only an answer of the arbiter begins a turn. The turns of many streams would otherwise slow a switchover down. */
+    private long resumeNs;
 
     /** Whether this site converts a record of version 1. */
     private boolean migrates;
@@ -58,6 +69,7 @@ final class Arbitration extends Together {
         listed = new ListedStreams(site, streams, settings.silenceNs());
         probe = new DiskProbe(site.env, settings.silenceNs());
         client = new RecordClient(settings.arbiter(), site.env.clock(), site.env.turns()::wake);
+ resumeNs = turnNs;
     }
 
     /** Returns null unless the list is open. */
@@ -179,9 +191,8 @@ final class Arbitration extends Together {
     public int doWork(final long nowNs) {
         final RecordClient.Answer answer = client.poll();
         if (answer == RecordClient.Answer.NONE
-                && nowNs - turnNs < TURN_NS
                 && !listed.hasMoreWrites()
-                && progress == progress()) {
+ && (nowNs - resumeNs < 0 || (nowNs - turnNs < TURN_NS && progress == progress()))) {
             return 0;
         }
         turnNs = nowNs;
@@ -196,29 +207,22 @@ final class Arbitration extends Together {
         }
         final GroupSeat seat = seat();
         final boolean isKnown = seat == null ? own.streamId() == null : list.isRead();
-        if (isKnown) {
+        final boolean runsStreams = isKnown && listed.needTurn(facts(seat, isIdle), nowNs);
+        if (runsStreams) {
             listed.observe(seat, list, !isIdle, nowNs);
-        } else if (seat != null) {
+        } else if (!isKnown && seat != null) {
             seat.onStreams(Standing.UNKNOWN);
         }
         if (answer.hasRecord()) {
-            check.onAnswer(record, seat == null ? Map.of() : list.listings(), nowNs);
+ check.onAnswer(record, seat == null || !seat.leads() || listed.leadsAll() ? Map.of() : list.listings(), nowNs);
         }
         updateProblem();
         if (seat != null) {
             own.attempt(() -> store(seat, answer));
         }
-        if (isKnown) {
-            listed.store(
-                    this::health,
-                    isOwner() && client.problem().isEmpty(),
-                    succession.isEmpty() ? "the original was silent" : succession);
+        if (runsStreams) {
+            runStreams(own, seat, isIdle, nowNs);
         }
-        if (seat != null && isKnown) {
-            follow(nowNs);
-            own.attempt(() -> lead(own, seat, isIdle, nowNs));
-        }
-        gather(seat != null && seat.leads() && !seat.isRuled() && succession.isEmpty(), nowNs);
         updateFault(seat, nowNs);
         if (client.isIdle()) {
             own.attempt(() -> write(own, isKnown, isIdle, nowNs));
@@ -230,7 +234,33 @@ final class Arbitration extends Together {
                                 : READ_NS)) { // a stopping copy leaves the set by itself
             client.read();
         }
+        final long endNs = site.env.clock().nanoTime();
+        resumeNs = endNs + Math.min(TURN_NS, 3 * (endNs - nowNs));
         return answer == RecordClient.Answer.NONE ? 0 : 1;
+    }
+
+    private List<Object> facts(final GroupSeat seat, final boolean isIdle) {
+        final ArbiterRecord record = client.record();
+        return Arrays.asList(
+                record,
+                problem,
+                client.problem(),
+                isIdle,
+                isForced,
+                seizes,
+                seat == null
+                        ? null
+                        : List.of(seat.control.state().commit, seat.control.awaitsPeers(), list.readEnd(), seat.applicants(), List.copyOf(seat.joining())));
+    }
+
+    private void runStreams(final SiteStream own, final GroupSeat seat, final boolean isIdle, final long nowNs) {
+        listed.store(this::health, isOwner() && client.problem().isEmpty(), isSuccessor ? "has stopped" : "was silent");
+        if (seat != null) {
+            follow(nowNs);
+            own.attempt(() -> lead(own, seat, isIdle, nowNs));
+        }
+        gather(seat != null && seat.leads() && !seat.isRuled() && !seizes && !listed.any(StreamSeat::isAwaitingEpoch), nowNs);
+        hasFailingStream = listed.any(each -> each.leads() && each.isFailing());
     }
 
     /** Returns a number that changes when a change of the list has come a step further. The next step then need not wait for the time of a turn. */
@@ -288,12 +318,6 @@ final class Arbitration extends Together {
     }
 
     private void store(final GroupSeat seat, final RecordClient.Answer answer) throws IOException {
-        if (seat.leads()
-                && !seat.isSole()
-                && !Watermark.isAlone(seat.control.state())
-                && listed.any(each -> each.isHeld() && Watermark.isAlone(each.control.state()))) {
-            onAlone(); // the members can lack what that stream has acknowledged
-        }
         seat.store(answer, health(seat));
         if (client.problem().isEmpty()) {
             seat.invite();
@@ -339,7 +363,11 @@ final class Arbitration extends Together {
     /** Appends to the list, or takes it if the operator has taken a stream over without it. */
     private void lead(final SiteStream own, final GroupSeat seat, final boolean isIdle, final long nowNs)
             throws IOException {
-        gathering.pull(own, !seat.leads() && listed.any(each -> each.isCurrent() && each.isForced()), true, nowNs);
+                if (seat.leads() && !seat.isSole() && !Watermark.isAlone(seat.control.state())
+                && listed.any(each -> each.isHeld() && Watermark.isAlone(each.control.state()))) {
+            onAlone(); // the members can lack what that stream has acknowledged
+        }
+gathering.pull(own, !seat.leads() && listed.any(each -> each.isCurrent() && each.isForced()), true, nowNs);
         if (own.isWritable() && !seat.control.awaitsPeers() && isIdle && seat.isFormed() && !seat.isRuled()) {
             final List<ListEntry> entries = new ArrayList<>(listed.omissions(isForced
                     || (!seat.isRecorded()
@@ -350,7 +378,8 @@ final class Arbitration extends Together {
             }
             if (seat.isRecorded() && entries.isEmpty()) {
                 entries.addAll(listed.entries(seat.isSole() && wantsStreams(nowNs), nowNs));
-                entries.addAll(namingEntries());
+                seizes &= entries.stream().anyMatch(ListEntry.Update.class::isInstance);
+ entries.addAll(namingEntries());
             }
             writer.append(own, entries);
         }
@@ -359,8 +388,7 @@ final class Arbitration extends Together {
 
     /** Returns whether this original of the list should take over the streams that it does not lead. */
     private boolean wantsStreams(final long nowNs) {
-        return !succession.isEmpty()
-                || (!client.record().isPaused() && listed.unserved(nowNs).isPresent());
+        return seizes || (!client.record().isPaused() && listed.unserved(nowNs).isPresent());
     }
 
     private void updateFault(final GroupSeat seat, final long nowNs) {
@@ -368,8 +396,8 @@ final class Arbitration extends Together {
         String next = "";
         if (probe.isFailing()
                 || (leads && (seat.isFailing() || !list.isRead()))
-                || listed.any(each -> each.leads() && each.isFailing())) {
-            next = "its disk fails, hangs or has lost frames";
+                || hasFailingStream) {
+ next = "its disk fails, hangs or has lost frames";
         } else if (leads && !problem.isEmpty() && seat.hearsNoMember()) {
             next = "it reaches neither the arbiter nor a member";
         } else if (leads && seat.row() != null && seat.unservedNs(nowNs) >= settings.silenceNs()) {
@@ -404,10 +432,8 @@ final class Arbitration extends Together {
         if (seat == null || (record.row() != null && seat.row() == null)) {
             return;
         }
-        if (seat.isRuled() || (seat.isRecorded() && !listed.any(StreamSeat::isAwaitingEpoch) && listed.leadsAll())) {
-            succession = "";
-        }
-        final Row row = propose(seat, record, isKnown, nowNs);
+        seizes &= !seat.isRuled();
+final Row row = propose(seat, record, isKnown, nowNs);
         final boolean renews = seat.isRecorded()
                 && ((fault.isEmpty()
                                 && (record.isReleased()
@@ -431,9 +457,10 @@ final class Arbitration extends Together {
                 && !record.isPaused()
                 && (record.isReleased()
                         || Math.min(client.unchangedNs(), seat.unservedNs(nowNs)) >= settings.silenceNs())) {
-            final Row seized = seat.isMember() && isKnown && listed.mayTakeOver() ? seat.seize() : null;
+            final Row seized = seat.isMember() && isKnown && list.readEnd() >= record.row().position() && listed.mayTakeOver() ? seat.seize() : null;
             if (seized != null) {
-                succession = "the original " + (record.isReleased() ? "has stopped" : "was silent");
+                seizes = true;
+ isSuccessor = record.isReleased();
                 return seized;
             }
             seat.stream.logOnce(
@@ -466,7 +493,8 @@ final class Arbitration extends Together {
             final List<ListEntry> entries = migration.entries(list, seat.tag);
             writer.append(own, entries);
             if (entries.isEmpty()) {
-                succession = isOriginal ? "" : "the original was silent or has stopped,";
+                seizes = !isOriginal;
+ isSuccessor = record.former().owner() == 0;
                 client.write(record.with(seat.alone()));
             }
         }
@@ -493,6 +521,14 @@ final class Arbitration extends Together {
                         seat.tag,
                         mayRelease() && !awaitsMembers(),
                         seat.mayLeave(site.env.clock().nanoTime()) && !listed.any(Seat::leads));
+    }
+
+    @Override
+    public void onClosed(final String name) {
+        super.onClosed(name);
+        if (isList(name)) {
+            listed.forgetGroup();
+        }
     }
 
     @Override

@@ -26,6 +26,9 @@ final class ListedStreams {
 
     private static final long ROUND_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Streams without a change get a turn so often. */
+    private static final long REST_NS = TimeUnit.SECONDS.toNanos(2);
+
     @FunctionalInterface
     private interface Step {
         void run(SiteStream stream, StreamSeat seat) throws IOException;
@@ -52,12 +55,18 @@ final class ListedStreams {
     private long roundNs;
     private boolean hasMoreWrites;
 
+    /** All on which the last turn has depended, apart from the peers; null if that turn has left work. */
+    private List<Object> restingFacts;
+
+    private long lookedNs;
+
     ListedStreams(final SiteContext site, final StreamTable streams, final long silenceNs) {
         this.site = site;
         this.streams = streams;
         this.silenceNs = silenceNs;
         servedNs = site.env.clock().nanoTime();
         roundNs = servedNs;
+ lookedNs = servedNs;
     }
 
     /** Returns null if this site has no open journal with that name. */
@@ -83,6 +92,26 @@ final class ListedStreams {
                 .anyMatch(stream -> stream.seat() instanceof StreamSeat seat && condition.test(seat));
     }
 
+    /** Returns whether the streams need a turn. The facts are those of the group that can change a decision. */
+    boolean needTurn(final Object groupFacts, final long nowNs) {
+        long changes = site.version();
+        for (final SiteStream stream : streams.all()) {
+            changes += stream.orders.size() + (stream.seat() instanceof StreamSeat seat ? seat.changes() : 0);
+        }
+        final List<Object> facts = List.of(groupFacts, changes);
+        final boolean rests = facts.equals(restingFacts) && nowNs - lookedNs < REST_NS;
+        restingFacts = facts;
+        servedNs = rests ? nowNs : servedNs;
+        return !rests;
+    }
+
+    /** Drops what the streams know of a list that is closed. */
+    void forgetGroup() {
+        forEach((_, seat) -> seat.forgetGroup());
+        missing.clear();
+        restingFacts = null;
+    }
+
     /** Begins a turn. While this site appends to the list, that can say more than it has read. */
     void observe(final GroupSeat seat, final StreamList entries, final boolean isAppending, final long nowNs) {
         group = seat;
@@ -94,12 +123,12 @@ final class ListedStreams {
                         .flatMap(Collection::stream)
                         .distinct()
                         .toList();
-        forEach((stream, each) -> each.observe(
+        final boolean looksAtPeers = nowNs - lookedNs >= REST_NS;
+ lookedNs = looksAtPeers ? nowNs : lookedNs;
+ forEach((stream, each) -> each.observe(
                 group,
                 listings.get(stream.name),
-                group != null && !isAppending && list.isCommitted(stream.name),
-                sites,
-                nowNs));
+                group != null && !isAppending && list.isCommitted(stream.name), sites, looksAtPeers, nowNs));
         missing.clear();
         long silentNs = 0;
         boolean leadsAll = true;
@@ -221,11 +250,14 @@ final class ListedStreams {
                         != List.copyOf(writes.keySet()).getLast().served.control.state().commit;
         for (final SiteStream stream : elected) {
             if (stream.isWritable()) {
-                stream.log("took the stream over, because " + cause + " and this site was in sync");
+                stream.log("took the stream over, because the original " + cause + " and this site was in sync");
                 stream.wake();
             }
         }
         forEach((_, seat) -> seat.noteDebts());
+        if (!writes.isEmpty() || !missing.isEmpty() || any(seat -> !seat.isCalm())) {
+            restingFacts = null;
+        }
     }
 
     /** Returns whether the last {@link #store} has left writes for the next. */

@@ -274,7 +274,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
             final ArbiterSettings settings = site.options.arbitration();
             seat = settings == null
                     ? null
-                    : isList() ? new GroupSeat(this, settings, nowNs) : new StreamSeat(this, settings, nowNs);
+                    : isList() ? new GroupSeat(this, settings, nowNs) : new StreamSeat(this, settings);
             if (seat != null) {
                 attempt(seat::doubtRole);
             }

@@ -152,6 +152,11 @@ public final class StreamList implements AutoCloseable {
         return isRead;
     }
 
+    /** Returns the end of the applied frames. */
+    long readEnd() {
+        return cursor.next();
+    }
+
     /** Returns the end of the last frame that has more than rounds. */
     long changedEnd() {
         return changedEnd;

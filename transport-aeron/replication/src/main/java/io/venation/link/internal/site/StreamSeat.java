@@ -26,8 +26,7 @@ import java.util.concurrent.TimeUnit;
  * </ol>
  */
 final class StreamSeat extends Seat {
-    /** An idle original looks at its peers so often. */
-    private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(2);
+    
 
     /** A joining directory, with the end of the frames and the ticket of the shared positions that can have been acknowledged without it. */
     private record Debt(long directory, long end, long ticket) {
@@ -53,17 +52,17 @@ final class StreamSeat extends Seat {
     /** Null unless this original waits for something. */
     private MemberWatch watch;
 
-    private long watchedNs;
+    
 
     /** The last ticket of the shared positions that all awaited directories have confirmed. */
     private long quietTicket;
 
     private UUID joiningEpoch;
 
-    StreamSeat(final StreamContext stream, final ArbiterSettings settings, final long nowNs) {
-        super(stream, settings);
+    StreamSeat(final StreamContext stream, final ArbiterSettings settings) {
+ super(stream, settings);
         checks = PositionChecks.of(control);
-        watchedNs = nowNs - IDLE_NS;
+        
     }
 
     Listing listing() {
@@ -172,9 +171,9 @@ final class StreamSeat extends Seat {
             final Listing known,
             final boolean isSettled,
             final List<Long> sites,
-            final long nowNs)
-            throws IOException {
-        group = seat;
+ final boolean looksAtPeers,
+ final long nowNs) throws IOException {
+ group = seat;
         listing = known != null && known.streamId().equals(streamId()) ? known : null;
         isCommitted = isSettled;
         tag = stream.served.peers.own.facts().tag();
@@ -188,13 +187,32 @@ final class StreamSeat extends Seat {
                             ? listing.admits(debt.getKey(), debt.getValue().directory())
                             : !group.joining().contains(debt.getKey()));
         }
-        if (leads() && (isWaiting() || nowNs - watchedNs >= IDLE_NS || (isHeld() && hasUnusual(sites)))) {
+        if (leads() && (looksAtPeers || needsWatch(sites))) {
             watch = watch == null ? new MemberWatch(nowNs) : watch;
             watch.observe(control, stream.served.peers.list(), members().awaited(), nowNs);
-            watchedNs = nowNs;
-        } else {
-            watch = null;
         }
+        watch = leads() && needsWatch(sites) ? watch : null;
+    }
+
+    private boolean needsWatch(final List<Long> sites) {
+        return isWaiting() || (isHeld() && hasUnusual(sites));
+    }
+
+    /** Drops what it knows of a list that is closed. */
+    void forgetGroup() {
+        group = null;
+        listing = null;
+    }
+
+    /** Returns whether this stream waits for nothing. */
+    boolean isCalm() {
+        return watch == null && joining.isEmpty() && (listing != null || group == null);
+    }
+
+    /** Returns a number that changes with the state, and with each frame or shared position of an original. */
+    long changes() {
+        final SiteState state = control.state();
+        return state.commit + (state.role().leads() ? control.written() + checks.lastTicket() : 0);
     }
 
     /** Returns whether frames or shared positions wait for the disk or for an awaited directory. */
@@ -298,7 +316,7 @@ final class StreamSeat extends Seat {
                             streamId(),
                             epochId(),
                             isCreated ? 0 : control.durable(),
-                            isCreated && !group.others().isEmpty(),
+                            isCreated && !group.members().awaited().isEmpty(),
                             Map.of(group.tag, tag))
                     : null;
         }
@@ -316,7 +334,8 @@ final class StreamSeat extends Seat {
                 directories.put(site, debt.directory());
             }
         });
-        final boolean isForming = listing.isForming() && !directories.keySet().containsAll(group.others());
+        // A request to admit a site can have landed unnoticed.
+ final boolean isForming = listing.isForming() && !directories.keySet().containsAll(group.members().awaited());
         return succeeds()
                 ? new Listing(
                         streamId(),

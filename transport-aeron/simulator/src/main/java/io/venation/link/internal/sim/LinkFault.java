@@ -60,7 +60,10 @@ public enum LinkFault {
     OLD_RECORD,
 
     /** The operator moves to a second arbiter, and some sites keep the address of the first one for a long time. */
-    SECOND_ARBITER;
+    SECOND_ARBITER,
+
+    /** The sites start after an upgrade: the arbiter has a record of version 1, and no site has a list of the streams. */
+    FORMER_RECORD;
 
     /** Returns whether this kind changes how the sites and the operator react, and has no time of its own. */
     boolean isHabit() {
