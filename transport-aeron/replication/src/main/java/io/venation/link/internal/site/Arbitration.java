@@ -1,7 +1,5 @@
 package io.venation.link.internal.site;
 
-import java.util.Arrays;
-
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.StreamEpoch;
@@ -15,6 +13,7 @@ import io.venation.link.internal.request.Reply;
 import io.venation.link.internal.wire.Report;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,7 +68,7 @@ final class Arbitration extends Together {
         listed = new ListedStreams(site, streams, settings.silenceNs());
         probe = new DiskProbe(site.env, settings.silenceNs());
         client = new RecordClient(settings.arbiter(), site.env.clock(), site.env.turns()::wake);
- resumeNs = turnNs;
+        resumeNs = turnNs;
     }
 
     /** Returns null unless the list is open. */
@@ -192,7 +191,7 @@ final class Arbitration extends Together {
         final RecordClient.Answer answer = client.poll();
         if (answer == RecordClient.Answer.NONE
                 && !listed.hasMoreWrites()
- && (nowNs - resumeNs < 0 || (nowNs - turnNs < TURN_NS && progress == progress()))) {
+                && (nowNs - resumeNs < 0 || (nowNs - turnNs < TURN_NS && progress == progress()))) {
             return 0;
         }
         turnNs = nowNs;
@@ -214,7 +213,8 @@ final class Arbitration extends Together {
             seat.onStreams(Standing.UNKNOWN);
         }
         if (answer.hasRecord()) {
- check.onAnswer(record, seat == null || !seat.leads() || listed.leadsAll() ? Map.of() : list.listings(), nowNs);
+            check.onAnswer(
+                    record, seat == null || !seat.leads() || listed.leadsAll() ? Map.of() : list.listings(), nowNs);
         }
         updateProblem();
         if (seat != null) {
@@ -250,7 +250,12 @@ final class Arbitration extends Together {
                 seizes,
                 seat == null
                         ? null
-                        : List.of(seat.control.state().commit, seat.control.awaitsPeers(), list.readEnd(), seat.applicants(), List.copyOf(seat.joining())));
+                        : List.of(
+                                seat.control.state().commit,
+                                seat.control.awaitsPeers(),
+                                list.readEnd(),
+                                seat.applicants(),
+                                List.copyOf(seat.joining())));
     }
 
     private void runStreams(final SiteStream own, final GroupSeat seat, final boolean isIdle, final long nowNs) {
@@ -259,7 +264,9 @@ final class Arbitration extends Together {
             follow(nowNs);
             own.attempt(() -> lead(own, seat, isIdle, nowNs));
         }
-        gather(seat != null && seat.leads() && !seat.isRuled() && !seizes && !listed.any(StreamSeat::isAwaitingEpoch), nowNs);
+        gather(
+                seat != null && seat.leads() && !seat.isRuled() && !seizes && !listed.any(StreamSeat::isAwaitingEpoch),
+                nowNs);
         hasFailingStream = listed.any(each -> each.leads() && each.isFailing());
     }
 
@@ -279,7 +286,7 @@ final class Arbitration extends Together {
             seat.takeOver();
             own.wake();
         }
-        final Optional<String> flaw = flawOfList(own, seat, record);
+        final Optional<String> flaw = check.flawOfList(seat, record);
         if (flaw.isPresent()) {
             catalog.discardList(own, flaw.get());
             return;
@@ -287,34 +294,6 @@ final class Arbitration extends Together {
         read(own);
         seat.committedEnd().ifPresent(list::commit);
         list.shorten();
-    }
-
-    /** A site outside the set loses nothing with its list. The copy has a new tag, so no earlier row lets it take over. */
-    private Optional<String> flawOfList(final SiteStream own, final GroupSeat seat, final ArbiterRecord record) {
-        if (record == null || record.row() == null || seat.isMember() || seat.succeeds()) {
-            return Optional.empty();
-        }
-        for (final Link link : site.links) {
-            final Report report = own.reportOf(link);
-            final Report.Journal other = report == null ? null : report.journal();
-            if (other == null
-                    || !other.isOriginal()
-                    || other.site().tag() != record.row().original()) {
-                continue;
-            }
-            if (!other.streamId().equals(seat.streamId())) {
-                return Optional.of("the arbiter has recorded another one").filter(_ -> !seat.isFormed());
-            }
-            final long fork = seat.control.state().lineage.fork(other.lineage(), StreamEpoch::sequence);
-            final long first = Math.max(other.first(), seat.control.first());
-            if (seat.isCurrent()
-                    && other.lineage().contains(record.row().epochId())
-                    && first > 0
-                    && (first > seat.control.durable() || (fork < seat.control.durable() && fork <= first))) {
-                return Optional.of("the original has deleted the entries that would continue it");
-            }
-        }
-        return Optional.empty();
     }
 
     private void store(final GroupSeat seat, final RecordClient.Answer answer) throws IOException {
@@ -363,11 +342,13 @@ final class Arbitration extends Together {
     /** Appends to the list, or takes it if the operator has taken a stream over without it. */
     private void lead(final SiteStream own, final GroupSeat seat, final boolean isIdle, final long nowNs)
             throws IOException {
-                if (seat.leads() && !seat.isSole() && !Watermark.isAlone(seat.control.state())
+        if (seat.leads()
+                && !seat.isSole()
+                && !Watermark.isAlone(seat.control.state())
                 && listed.any(each -> each.isHeld() && Watermark.isAlone(each.control.state()))) {
             onAlone(); // the members can lack what that stream has acknowledged
         }
-gathering.pull(own, !seat.leads() && listed.any(each -> each.isCurrent() && each.isForced()), true, nowNs);
+        gathering.pull(own, !seat.leads() && listed.any(each -> each.isCurrent() && each.isForced()), true, nowNs);
         if (own.isWritable() && !seat.control.awaitsPeers() && isIdle && seat.isFormed() && !seat.isRuled()) {
             final List<ListEntry> entries = new ArrayList<>(listed.omissions(isForced
                     || (!seat.isRecorded()
@@ -379,7 +360,7 @@ gathering.pull(own, !seat.leads() && listed.any(each -> each.isCurrent() && each
             if (seat.isRecorded() && entries.isEmpty()) {
                 entries.addAll(listed.entries(seat.isSole() && wantsStreams(nowNs), nowNs));
                 seizes &= entries.stream().anyMatch(ListEntry.Update.class::isInstance);
- entries.addAll(namingEntries());
+                entries.addAll(namingEntries());
             }
             writer.append(own, entries);
         }
@@ -394,10 +375,8 @@ gathering.pull(own, !seat.leads() && listed.any(each -> each.isCurrent() && each
     private void updateFault(final GroupSeat seat, final long nowNs) {
         final boolean leads = seat != null && seat.leads();
         String next = "";
-        if (probe.isFailing()
-                || (leads && (seat.isFailing() || !list.isRead()))
-                || hasFailingStream) {
- next = "its disk fails, hangs or has lost frames";
+        if (probe.isFailing() || (leads && (seat.isFailing() || !list.isRead())) || hasFailingStream) {
+            next = "its disk fails, hangs or has lost frames";
         } else if (leads && !problem.isEmpty() && seat.hearsNoMember()) {
             next = "it reaches neither the arbiter nor a member";
         } else if (leads && seat.row() != null && seat.unservedNs(nowNs) >= settings.silenceNs()) {
@@ -433,7 +412,7 @@ gathering.pull(own, !seat.leads() && listed.any(each -> each.isCurrent() && each
             return;
         }
         seizes &= !seat.isRuled();
-final Row row = propose(seat, record, isKnown, nowNs);
+        final Row row = propose(seat, record, isKnown, nowNs);
         final boolean renews = seat.isRecorded()
                 && ((fault.isEmpty()
                                 && (record.isReleased()
@@ -457,10 +436,13 @@ final Row row = propose(seat, record, isKnown, nowNs);
                 && !record.isPaused()
                 && (record.isReleased()
                         || Math.min(client.unchangedNs(), seat.unservedNs(nowNs)) >= settings.silenceNs())) {
-            final Row seized = seat.isMember() && isKnown && list.readEnd() >= record.row().position() && listed.mayTakeOver() ? seat.seize() : null;
+            final Row seized =
+                    seat.isMember() && isKnown && list.readEnd() >= record.row().position() && listed.mayTakeOver()
+                            ? seat.seize()
+                            : null;
             if (seized != null) {
                 seizes = true;
- isSuccessor = record.isReleased();
+                isSuccessor = record.isReleased();
                 return seized;
             }
             seat.stream.logOnce(
@@ -494,7 +476,7 @@ final Row row = propose(seat, record, isKnown, nowNs);
             writer.append(own, entries);
             if (entries.isEmpty()) {
                 seizes = !isOriginal;
- isSuccessor = record.former().owner() == 0;
+                isSuccessor = record.former().owner() == 0;
                 client.write(record.with(seat.alone()));
             }
         }

@@ -27,7 +27,7 @@ final class ListedStreams {
     private static final long ROUND_NS = TimeUnit.SECONDS.toNanos(1);
 
     /** Streams without a change get a turn so often. */
-    private static final long REST_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long REST_NS = TimeUnit.SECONDS.toNanos(5);
 
     @FunctionalInterface
     private interface Step {
@@ -55,7 +55,7 @@ final class ListedStreams {
     private long roundNs;
     private boolean hasMoreWrites;
 
-    /** All on which the last turn has depended, apart from the peers; null if that turn has left work. */
+    /** All on which the last turn has depended; null if that turn has left work. */
     private List<Object> restingFacts;
 
     private long lookedNs;
@@ -66,7 +66,7 @@ final class ListedStreams {
         this.silenceNs = silenceNs;
         servedNs = site.env.clock().nanoTime();
         roundNs = servedNs;
- lookedNs = servedNs;
+        lookedNs = servedNs;
     }
 
     /** Returns null if this site has no open journal with that name. */
@@ -94,7 +94,7 @@ final class ListedStreams {
 
     /** Returns whether the streams need a turn. The facts are those of the group that can change a decision. */
     boolean needTurn(final Object groupFacts, final long nowNs) {
-        long changes = site.version();
+        long changes = site.version() + site.reportCount;
         for (final SiteStream stream : streams.all()) {
             changes += stream.orders.size() + (stream.seat() instanceof StreamSeat seat ? seat.changes() : 0);
         }
@@ -124,11 +124,14 @@ final class ListedStreams {
                         .distinct()
                         .toList();
         final boolean looksAtPeers = nowNs - lookedNs >= REST_NS;
- lookedNs = looksAtPeers ? nowNs : lookedNs;
- forEach((stream, each) -> each.observe(
+        lookedNs = looksAtPeers ? nowNs : lookedNs;
+        forEach((stream, each) -> each.observe(
                 group,
                 listings.get(stream.name),
-                group != null && !isAppending && list.isCommitted(stream.name), sites, looksAtPeers, nowNs));
+                group != null && !isAppending && list.isCommitted(stream.name),
+                sites,
+                looksAtPeers,
+                nowNs));
         missing.clear();
         long silentNs = 0;
         boolean leadsAll = true;

@@ -1,12 +1,14 @@
 package io.venation.link.internal.site;
 
 import io.venation.frame.internal.PrintableText;
+import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.wire.Report;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 
-/** Compares the record of the arbiter and the list with the reports of the sites, to find a wrong URL or a lost stream. One thread. */
+/** Compares the record of the arbiter and the list with the reports of the sites, to find a wrong URL, a lost stream or an unusable list. One thread. */
 final class RecordCheck {
     private final SiteContext site;
     private final StreamTable streams;
@@ -54,6 +56,34 @@ final class RecordCheck {
             }
         }
         return "";
+    }
+
+    /** Returns why this site must copy its list again. A site outside the set loses nothing by that, and no earlier row has its new tag. */
+    Optional<String> flawOfList(final GroupSeat seat, final ArbiterRecord record) {
+        if (record == null || record.row() == null || seat.isMember() || seat.succeeds()) {
+            return Optional.empty();
+        }
+        for (final Link link : site.links) {
+            final Report report = seat.stream.reportOf(link);
+            final Report.Journal other = report == null ? null : report.journal();
+            if (other == null
+                    || !other.isOriginal()
+                    || other.site().tag() != record.row().original()) {
+                continue;
+            }
+            if (!other.streamId().equals(seat.streamId())) {
+                return Optional.of("the arbiter has recorded another one").filter(_ -> !seat.isFormed());
+            }
+            final long fork = seat.control.state().lineage.fork(other.lineage(), StreamEpoch::sequence);
+            final long first = Math.max(other.first(), seat.control.first());
+            if (seat.isCurrent()
+                    && other.lineage().contains(record.row().epochId())
+                    && first > 0
+                    && (first > seat.control.durable() || (fork < seat.control.durable() && fork <= first))) {
+                return Optional.of("the original has deleted the entries that would continue it");
+            }
+        }
+        return Optional.empty();
     }
 
     private boolean isNowhere(final String name, final UUID streamId) {

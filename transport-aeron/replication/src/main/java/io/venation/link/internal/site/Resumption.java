@@ -47,6 +47,7 @@ final class Resumption {
     /** Takes the reports, after the site has stored each later epoch that they name. */
     void decide(final List<Heard> heard, final long nowNs) throws IOException {
         if (!isAsking) {
+            stream.served.control.awaitsPeers(false); // an older control file can have come back
             return;
         }
         final JournalControl control = stream.served.control;

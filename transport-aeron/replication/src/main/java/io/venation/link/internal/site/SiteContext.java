@@ -31,6 +31,9 @@ final class SiteContext {
     /** When a promotion has last made progress. The streams take turns, so each can wait long for its own. */
     long promotedNs;
 
+    /** Of the reports that the peers have sent. */
+    long reportCount;
+
     private final AtomicBoolean hasNews = new AtomicBoolean(true);
     /** The directory of the list of the streams; null before the first listing, and without one. */
     private Path list;

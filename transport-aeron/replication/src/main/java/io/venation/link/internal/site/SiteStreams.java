@@ -292,6 +292,7 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
 
     @Override
     public void onReport(final ReportExchange from, final String stream, final Report report) {
+        site.reportCount++;
         if (site.exchanges.add(from)) {
             links.forEach(link -> link.sink().hurry()); // this peer can have just started
         }

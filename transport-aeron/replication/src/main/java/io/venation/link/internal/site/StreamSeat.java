@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Derives the set of one stream from that of its group, and decides what the list should say of it.
@@ -26,7 +25,6 @@ import java.util.concurrent.TimeUnit;
  * </ol>
  */
 final class StreamSeat extends Seat {
-    
 
     /** A joining directory, with the end of the frames and the ticket of the shared positions that can have been acknowledged without it. */
     private record Debt(long directory, long end, long ticket) {
@@ -52,17 +50,14 @@ final class StreamSeat extends Seat {
     /** Null unless this original waits for something. */
     private MemberWatch watch;
 
-    
-
     /** The last ticket of the shared positions that all awaited directories have confirmed. */
     private long quietTicket;
 
     private UUID joiningEpoch;
 
     StreamSeat(final StreamContext stream, final ArbiterSettings settings) {
- super(stream, settings);
+        super(stream, settings);
         checks = PositionChecks.of(control);
-        
     }
 
     Listing listing() {
@@ -171,9 +166,10 @@ final class StreamSeat extends Seat {
             final Listing known,
             final boolean isSettled,
             final List<Long> sites,
- final boolean looksAtPeers,
- final long nowNs) throws IOException {
- group = seat;
+            final boolean looksAtPeers,
+            final long nowNs)
+            throws IOException {
+        group = seat;
         listing = known != null && known.streamId().equals(streamId()) ? known : null;
         isCommitted = isSettled;
         tag = stream.served.peers.own.facts().tag();
@@ -206,7 +202,7 @@ final class StreamSeat extends Seat {
 
     /** Returns whether this stream waits for nothing. */
     boolean isCalm() {
-        return watch == null && joining.isEmpty() && (listing != null || group == null);
+        return watch == null && joining.isEmpty() && (listing == null ? group == null : round().isEmpty());
     }
 
     /** Returns a number that changes with the state, and with each frame or shared position of an original. */
@@ -335,7 +331,8 @@ final class StreamSeat extends Seat {
             }
         });
         // A request to admit a site can have landed unnoticed.
- final boolean isForming = listing.isForming() && !directories.keySet().containsAll(group.members().awaited());
+        final boolean isForming = listing.isForming()
+                && !directories.keySet().containsAll(group.members().awaited());
         return succeeds()
                 ? new Listing(
                         streamId(),

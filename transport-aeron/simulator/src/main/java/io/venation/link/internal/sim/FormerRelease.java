@@ -4,12 +4,11 @@ import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.SiteState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-
-import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /** Leaves the sites as release 0.3.0 would, so that they must convert its record while the faults continue. */
@@ -33,7 +32,9 @@ final class FormerRelease {
         final List<Long> tags = new ArrayList<>(List.of(state.members.directory()));
         members.stream()
                 .map(host -> host.holdings.state)
-                .filter(other -> other != null && other.members != null && other.members.health().isMember())
+                .filter(other -> other != null
+                        && other.members != null
+                        && other.members.health().isMember())
                 .map(other -> other.members.directory())
                 .filter(state.members.awaited()::contains)
                 .forEach(tags::add);

@@ -98,7 +98,7 @@ final class LinkWorld implements AutoCloseable {
                 case ARBITER -> 30;
                 case TOGETHER -> 15;
                 case LOST_RECORD, DEAD_DISK, OLD_RECORD, SECOND_ARBITER -> 20;
- case FORMER_RECORD -> 40;
+                case FORMER_RECORD -> 40;
                 default -> 50;
             };
             final boolean isDrawn = kind.isHabit()
@@ -114,7 +114,9 @@ final class LinkWorld implements AutoCloseable {
                         : EnumSet.of(
                                 LinkFault.LOST_RECORD,
                                 LinkFault.DEAD_DISK,
-                                LinkFault.OLD_RECORD, LinkFault.SECOND_ARBITER, LinkFault.FORMER_RECORD));
+                                LinkFault.OLD_RECORD,
+                                LinkFault.SECOND_ARBITER,
+                                LinkFault.FORMER_RECORD));
         final boolean isTogether = has(LinkFault.ARBITER) || has(LinkFault.TOGETHER);
         if (!isTogether) {
             faults.remove(LinkFault.SECOND_STREAM);

@@ -34,6 +34,9 @@ final class SecondStream {
     /** The streams whose directory the operator has replaced at a site. */
     private final Set<UUID> replaced = new HashSet<>();
 
+    /** The streams that a site has had when the operator forced it. With an arbiter, it need not have been a member, and can miss their deletion. */
+    private final Set<UUID> forced = new HashSet<>();
+
     private boolean isForced;
     private long nextMs;
 
@@ -107,6 +110,9 @@ final class SecondStream {
     /** Adds this stream to a promotion of the main one, as {@code link promote PARENT} does. The services must move it otherwise. */
     void promote(final Host host, final boolean force) {
         isForced |= force;
+        if (force && world.arbiter != null) {
+            forced.add(idAt(host));
+        }
         if (idAt(host) != null && host.running(StreamProgram.Promote.class).isEmpty() && (force || world.chance(50))) {
             world.setAudit.isWaived |= force;
             new StreamProgram.Promote(world, host, DIRECTORY, force).start();
@@ -163,7 +169,7 @@ final class SecondStream {
     /** Checks the stream on which all sites agree. A forced promotion or a lost record can undo a command. */
     void audit(final Host original) {
         final UUID streamId = idAt(original);
-        if (streamId != null && deleted.contains(streamId) && !mayBeUndone()) {
+        if (streamId != null && deleted.contains(streamId) && !forced.contains(streamId) && !mayBeUndone()) {
             world.fail("a deleted stream has returned");
         }
         if (created.stream()

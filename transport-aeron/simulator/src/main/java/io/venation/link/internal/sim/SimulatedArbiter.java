@@ -160,7 +160,10 @@ final class SimulatedArbiter {
             row = written;
             highestGeneration = written == null ? highestGeneration : written.generation();
         }
-        if (row != null && (before == null || before.generation() != row.generation() || !before.link().equals(row.link()))) {
+        if (row != null
+                && (before == null
+                        || before.generation() != row.generation()
+                        || !before.link().equals(row.link()))) {
             world.trace(host + " records "
                     + row.members().stream().map(world.setAudit::describe).toList() + " at frame " + row.position());
             world.setAudit.onRow(row);
@@ -193,14 +196,21 @@ final class SimulatedArbiter {
             if (world.has(LinkFault.OLD_RECORD)) {
                 backUpOrRestore();
             }
-            if (world.has(LinkFault.FORMER_RECORD) && !world.has(LinkFault.SECOND_STREAM) && row != null && !hasLostRecord) {
+            if (world.has(LinkFault.FORMER_RECORD)
+                    && !world.has(LinkFault.SECOND_STREAM)
+                    && row != null
+                    && !hasLostRecord) {
                 FormerRelease.restore(world).ifPresent(value -> {
                     server.value = value;
                     backup = new byte[0];
                     highestGeneration = 0;
                 });
             }
-            if (world.has(LinkFault.SECOND_ARBITER) && !hasMoved && row != null && highestGeneration > 0 && world.chance(50)) {
+            if (world.has(LinkFault.SECOND_ARBITER)
+                    && !hasMoved
+                    && row != null
+                    && highestGeneration > 0
+                    && world.chance(50)) {
                 move();
             }
         }
