@@ -52,6 +52,11 @@ final class Arbitration extends Together {
     /** Whether this site converts a record of version 1. */
     private boolean migrates;
 
+    /** The size of the set in that record, while the writers of its original still await the former members. Otherwise 0. */
+    private int formerSize;
+
+    private long migratedNs;
+
     /** Whether the operator gives up the streams that no site has. */
     private boolean isForced;
 
@@ -206,6 +211,9 @@ final class Arbitration extends Together {
         }
         final GroupSeat seat = seat();
         final boolean isKnown = seat == null ? own.streamId() == null : list.isRead();
+        if (isOwner() && (seat.row().members().size() >= formerSize || nowNs - migratedNs >= settings.silenceNs())) {
+            formerSize = 0;
+        }
         final boolean runsStreams = isKnown && listed.needTurn(facts(seat, isIdle), nowNs);
         if (runsStreams) {
             listed.observe(seat, list, !isIdle, nowNs);
@@ -248,6 +256,7 @@ final class Arbitration extends Together {
                 isIdle,
                 isForced,
                 seizes,
+                formerSize,
                 seat == null
                         ? null
                         : List.of(
@@ -259,9 +268,17 @@ final class Arbitration extends Together {
     }
 
     private void runStreams(final SiteStream own, final GroupSeat seat, final boolean isIdle, final long nowNs) {
-        listed.store(this::health, isOwner() && client.problem().isEmpty(), isSuccessor ? "has stopped" : "was silent");
+        listed.store(
+                this::health,
+                isOwner() && client.problem().isEmpty(),
+                formerSize > 0,
+                isSuccessor ? "has stopped" : "was silent");
         if (seat != null) {
-            follow(nowNs);
+            // A backup of a deleted stream must not pass for a living one, so the site first learns of all deletions.
+            if (seat.committedEnd().isPresent() && list.readEnd() >= seat.row().position()) {
+                catalog.removeDeleted();
+            }
+            addListed(nowNs);
             own.attempt(() -> lead(own, seat, isIdle, nowNs));
         }
         gather(
@@ -324,7 +341,7 @@ final class Arbitration extends Together {
         final boolean isKnown = record != null && record.former() == null;
         final boolean isIsolated = seat != null && seat.leads() && seat.isFormed()
                 ? !seat.isConfirmed() || (!problem.isEmpty() && seat.hearsNoMember())
-                : isKnown && !record.isEmpty() ? seat == null : stored.isIsolated();
+                : isKnown && !record.isEmpty() ? seat == null || seat.row() == null : stored.isIsolated();
         return new Members.Health(
                 isKnown
                         ? seat != null
@@ -476,6 +493,8 @@ final class Arbitration extends Together {
             writer.append(own, entries);
             if (entries.isEmpty()) {
                 seizes = !isOriginal;
+                formerSize = isOriginal ? migration.setSize() : 0;
+                migratedNs = nowNs;
                 isSuccessor = record.former().owner() == 0;
                 client.write(record.with(seat.alone()));
             }

@@ -43,7 +43,7 @@ final class Catalog implements AutoCloseable {
         this.streams = streams;
     }
 
-    void follow(final List<String> names, final long nowNs) {
+    void removeDeleted() {
         for (String problem = problems.poll(); problem != null; problem = problems.poll()) {
             site.options.log().accept(problem);
         }
@@ -53,6 +53,9 @@ final class Catalog implements AutoCloseable {
             }
         }
         livingTags.keySet().removeIf(name -> streams.get(name) == null);
+    }
+
+    void add(final List<String> names, final long nowNs) {
         addedNs.keySet().removeIf(name -> streams.get(name) != null || !names.contains(name));
         for (final String name : names) {
             final Long lastNs = addedNs.get(name);

@@ -225,7 +225,11 @@ final class ListedStreams {
     }
 
     /** Enters the epochs for which this site is elected, invites the sites that may join, and gives the writers their sets. */
-    void store(final Function<StreamSeat, Members.Health> health, final boolean invites, final String cause) {
+    void store(
+            final Function<StreamSeat, Members.Health> health,
+            final boolean invites,
+            final boolean keepsAwaiting,
+            final String cause) {
         final Map<SiteStream, StreamContext.Step> writes = new LinkedHashMap<>();
         final List<SiteStream> elected = new ArrayList<>();
         forEach((stream, seat) -> {
@@ -242,7 +246,7 @@ final class ListedStreams {
                 group.others().forEach(seat::invite);
                 group.joining().forEach(seat::invite);
             }
-            seat.store(health.apply(seat)).ifPresent(write -> writes.put(stream, write));
+            seat.store(health.apply(seat), keepsAwaiting).ifPresent(write -> writes.put(stream, write));
         });
         final List<SiteState> before = writes.keySet().stream()
                 .map(stream -> stream.served.control.state())

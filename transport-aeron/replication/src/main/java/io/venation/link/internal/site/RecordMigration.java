@@ -46,6 +46,13 @@ final class RecordMigration {
                 .toList();
     }
 
+    int setSize() {
+        return record.rows().values().stream()
+                .mapToInt(row -> row.members().size())
+                .max()
+                .orElse(0);
+    }
+
     /** Returns whether this site is in each set. */
     boolean isMember() {
         return formed().stream().allMatch(this::isMember);

@@ -355,10 +355,11 @@ final class StreamSeat extends Seat {
     }
 
     /** Returns the write that gives the writers their set, if one is needed. Any thread can run it. */
-    Optional<StreamContext.Step> store(final Members.Health health) {
+    Optional<StreamContext.Step> store(final Members.Health health, final boolean keepsAwaiting) {
         final SiteState state = control.state();
         final Members known = ownMembers();
-        final Members set = health.isDeleted() ? known.withSet(0, known.awaited()) : leads() ? setOf(known) : known;
+        final Members set =
+                health.isDeleted() ? known.withSet(0, known.awaited()) : leads() ? setOf(known, keepsAwaiting) : known;
         final boolean isFormed = listing != null && isCommitted && (!listing.isForming() || set.size() > 0);
         final Members next = new Members(
                 tag,
@@ -378,7 +379,7 @@ final class StreamSeat extends Seat {
                 : Optional.empty();
     }
 
-    private Members setOf(final Members known) {
+    private Members setOf(final Members known, final boolean keepsAwaiting) {
         if (group != null && group.isCurrent() && !(group.isMember() && (listing == null || isListed()))) {
             return known.withSet(0, known.awaited());
         }
@@ -389,7 +390,7 @@ final class StreamSeat extends Seat {
             return withRestored(known);
         }
         restored.clear();
-        final List<Long> awaited = new ArrayList<>(isCommitted ? List.of() : known.awaited());
+        final List<Long> awaited = new ArrayList<>(isCommitted && !keepsAwaiting ? List.of() : known.awaited());
         joining.values().forEach(debt -> awaited.add(debt.directory()));
         listing.directories().forEach((site, directory) -> {
             if (group.others().contains(site)

@@ -179,7 +179,8 @@ class Together implements Ownership {
                 final boolean isIdle = writer.isIdle(nowNs);
                 read(own);
                 list.commitAcknowledged();
-                follow(nowNs);
+                catalog.removeDeleted();
+                addListed(nowNs);
                 // An entry that waits for a peer would act at an unknown time.
                 if (isIdle
                         && isOwner()
@@ -204,9 +205,9 @@ class Together implements Ownership {
         list.update();
     }
 
-    /** Adds and deletes streams as the list says. */
-    final void follow(final long nowNs) {
-        catalog.follow(
+    /** Gives this site a directory for each stream of the list. */
+    final void addListed(final long nowNs) {
+        catalog.add(
                 list.names().stream()
                         .filter(name ->
                                 list.isCommitted(name) || list.listings().containsKey(name))
