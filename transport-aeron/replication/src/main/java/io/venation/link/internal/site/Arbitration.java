@@ -449,7 +449,8 @@ final class Arbitration extends Together {
 
     private Row propose(final GroupSeat seat, final ArbiterRecord record, final boolean isKnown, final long nowNs)
             throws IOException {
-        if (seat.isRuled()
+        final boolean isOutdated = seat.row() != null && !seat.isCurrent() && !seat.leads();
+        if ((seat.isRuled() || isOutdated)
                 && !record.isPaused()
                 && (record.isReleased()
                         || Math.min(client.unchangedNs(), seat.unservedNs(nowNs)) >= settings.silenceNs())) {

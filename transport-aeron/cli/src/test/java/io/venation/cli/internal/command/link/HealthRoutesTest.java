@@ -120,7 +120,7 @@ final class HealthRoutesTest {
                 written.append(site).append('\n');
                 start(site);
                 await(site, "/ready", "200 ready");
-                assertContains("orders: 3 sites are in sync", inSync(etcd));
+                assertContains("all streams: 3 sites are in sync", inSync(etcd));
                 assertEquals(written.toString(), orders(site).out("read --unacknowledged"));
             }
 
