@@ -58,6 +58,8 @@ public record FormerRecord(
     void write(final DataOutput out, final boolean pauses) throws IOException {
         out.writeLong(owner);
         out.writeBoolean(pauses);
-        out.write(content.array());
+        final byte[] bytes = new byte[content.capacity()];
+        content.get(0, bytes);
+        out.write(bytes);
     }
 }

@@ -339,9 +339,12 @@ final class Arbitration extends Together {
         final GroupSeat seat = seat();
         final Members.Health stored = journal.members().health();
         final boolean isKnown = record != null && record.former() == null;
-        final boolean isIsolated = seat != null && seat.leads() && seat.isFormed()
-                ? !seat.isConfirmed() || (!problem.isEmpty() && seat.hearsNoMember())
-                : isKnown && !record.isEmpty() ? seat == null || seat.row() == null : stored.isIsolated();
+        boolean isIsolated = stored.isIsolated();
+        if (seat != null && seat.leads() && seat.isFormed()) {
+            isIsolated = !seat.isConfirmed() || (!problem.isEmpty() && seat.hearsNoMember());
+        } else if (isKnown && !record.isEmpty()) {
+            isIsolated = seat == null || seat.row() == null;
+        }
         return new Members.Health(
                 isKnown
                         ? seat != null

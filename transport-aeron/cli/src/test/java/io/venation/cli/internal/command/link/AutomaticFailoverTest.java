@@ -170,6 +170,7 @@ final class AutomaticFailoverTest {
             try (Forked a = start("a", etcd)) {
                 try (Forked b = start("b", etcd)) {
                     createStreams(a, b);
+                    assertEquals(104, arbiter.read().join().length, "the record has nothing for each stream");
                     etcd.stop();
                     a.waitFor(() -> at("a/orders").out("status").contains("the arbiter cannot be used"));
                     write("a", "one");
