@@ -1,7 +1,9 @@
 package io.venation.link.internal.site;
 
 import io.venation.frame.internal.PrintableText;
+import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Members;
+import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.SiteView;
@@ -16,9 +18,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Keeps the streams together with an arbiter. The recorded original of the list renews the record, and the other sites read it. An entry of the
@@ -119,9 +123,28 @@ final class Arbitration extends Together {
         return switch (order) {
             case REWIND -> seat != null && seat.mustYield();
             case RESTART -> seat instanceof StreamSeat own && own.mayRestart();
-            case CREATE -> isList(name) && (migrates || (isUnused() && super.allows(name, order)));
+            case CREATE ->
+                isList(name)
+                        && (migrates || (isUnused() && streams.all().stream().anyMatch(this::needsList)));
             case DELETE -> false;
         };
+    }
+
+    /** The first list begins at a site that leads a stream, or wants to create the first one. Another site could lack acknowledged messages. */
+    private boolean needsList(final SiteStream stream) {
+        final Stream<Report.Journal> others = site.exchanges.stream()
+                .flatMap(exchange -> exchange.received().values().stream())
+                .map(Report::journal)
+                .filter(Objects::nonNull);
+        if (stream.isWritable()) {
+            final SiteState state = stream.served.control.state();
+            return others.noneMatch(other -> other.streamId().equals(stream.streamId())
+                    && state.lineage.relationOf(other.lineage()) == Lineage.Relation.NEWER);
+        }
+        return !stream.isList()
+                && stream.streamId() == null
+                && stream.allows(Order.CREATE)
+                && others.noneMatch(Report.Journal::isOriginal);
     }
 
     private boolean isUnused() {
@@ -136,7 +159,7 @@ final class Arbitration extends Together {
     @Override
     public boolean mayCreate(final String name) {
         return isList(name)
-                ? migrates || isUnused()
+                ? allows(name, Order.CREATE)
                 : isOwner() && !list.listings().containsKey(name);
     }
 

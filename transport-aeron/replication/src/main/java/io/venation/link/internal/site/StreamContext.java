@@ -71,6 +71,9 @@ abstract class StreamContext {
     }
 
     final boolean allows(final Order order) {
+        if (order == Order.CREATE && isList() && site.options.arbitration() != null) {
+            return site.group.allows(name, order);
+        }
         return !(order == Order.RESTART && isList()) // a list with a gap would lack streams
                 && (site.options.allows(order) || orders.contains(order) || site.group.allows(name, order));
     }

@@ -34,7 +34,7 @@ final class SecondStream {
     /** The streams whose directory the operator has replaced at a site. */
     private final Set<UUID> replaced = new HashSet<>();
 
-    /** The streams that a site has had when the operator forced it. With an arbiter, it need not have been a member, and can miss their deletion. */
+    /** The streams that some site has still had at a forced promotion with an arbiter. The promoted site can have missed their deletion. */
     private final Set<UUID> forced = new HashSet<>();
 
     private boolean isForced;
@@ -111,7 +111,7 @@ final class SecondStream {
     void promote(final Host host, final boolean force) {
         isForced |= force;
         if (force && world.arbiter != null) {
-            forced.add(idAt(host));
+            world.hosts.forEach(site -> forced.add(idAt(site)));
         }
         if (idAt(host) != null && host.running(StreamProgram.Promote.class).isEmpty() && (force || world.chance(50))) {
             world.setAudit.isWaived |= force;
