@@ -128,10 +128,10 @@ final class Roles {
         return reign;
     }
 
-    /** Such a site gathers the streams. */
-    private static boolean leadsList(final Host host) {
+    /** Such a site gathers the streams. It uses a grant even if it has lost the list since its request. */
+    private boolean leadsList(final Host host) {
         final SiteState list = StoredState.read(host.disk, SecondStream.LIST);
-        return list != null && list.role().leads();
+        return (list != null && list.role().leads()) || world.setAudit.originals.contains(host);
     }
 
     /** The operator can have replaced the row meanwhile, or the arbiter can have lost it. */

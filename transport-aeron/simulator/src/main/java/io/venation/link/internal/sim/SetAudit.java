@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +28,9 @@ final class SetAudit {
 
     /** The highest first frame that a recorded original has had. */
     private long deletedEnd;
+
+    /** The sites that a row has named as the original. */
+    final Set<Host> originals = new HashSet<>();
 
     /** Whether the operator has overruled the arbiter. */
     boolean isWaived;
@@ -68,6 +72,7 @@ final class SetAudit {
     void onRow(final Row row) {
         noteDeletions();
         final Host next = ownerOf(row.original());
+        originals.add(next);
         if (next != null
                 && next.holdings.state != null
                 && next.holdings.state.role().leads()
