@@ -65,6 +65,24 @@ final class DrillTest extends Sites {
     }
 
     @Test
+    void shouldTakeAllStreamsOfAGroupIntoTheDrill() throws Exception {
+        final Site a = start(builder("a", "b").together(true));
+        final Site b = start(builder("b", "a").together(true));
+
+        append(a.log("orders"), "one");
+        append(a.log("stocks"), "stock");
+
+        drill("b");
+        awaitOriginal(b.log("stocks"));
+        append(b.log("stocks"), "rehearsed");
+        assertMessages(b.log("stocks"), "stock", "rehearsed");
+        try (JournalControl real = JournalControl.open(directory("a", "stocks"))) {
+            Turns.until(() -> real.peer("b").alert() == Alert.DRILL);
+            assertTrue(real.state().isWritable());
+        }
+    }
+
+    @Test
     void shouldCopyADrillThatBeganWithoutItsSite() throws Exception {
         try (Site a = builder("a", "b").start();
                 Site b = builder("b", "a").start()) {

@@ -59,7 +59,7 @@ final class Calls implements AutoCloseable {
             case Request.Allow allow
             when stream.isOpen() || allow.order() == Order.CREATE -> orders.add(call, allow, nowNs);
             case Request.Promote promote when stream.isOpen() -> roles.add(call, promote);
-            case Request.Drill _ when stream.isOpen() -> end(call, roles.drill());
+            case Request.Drill _ when stream.isOpen() -> end(call, drill());
             case Request.ContinueAlone _ when stream.isOpen() -> end(call, continueAlone());
             default ->
                 end(
@@ -67,6 +67,11 @@ final class Calls implements AutoCloseable {
                         new Answer.Refused(
                                 "has no journal that its site can open. The output of `venation link run` has the details"));
         }
+    }
+
+    private Answer drill() throws IOException {
+        final Optional<Answer> refusal = stream.site.group.drillList().filter(Answer.Refused.class::isInstance);
+        return refusal.isPresent() ? refusal.get() : roles.drill();
     }
 
     private Answer continueAlone() throws IOException {

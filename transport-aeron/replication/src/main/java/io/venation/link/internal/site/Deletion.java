@@ -109,7 +109,7 @@ public final class Deletion {
                 return false;
             }
             try (JournalControl control = JournalControl.open(directory)) {
-                if (entries.isDeleted(control.header().streamId())) {
+                if (entries.isDeleted(control.state().streamId())) {
                     return false;
                 }
             }

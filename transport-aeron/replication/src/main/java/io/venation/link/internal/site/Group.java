@@ -1,5 +1,6 @@
 package io.venation.link.internal.site;
 
+import io.venation.link.internal.request.Answer;
 import io.venation.link.internal.request.Order;
 import io.venation.link.internal.request.Reply;
 import io.venation.link.internal.wire.Report;
@@ -29,6 +30,11 @@ interface Group {
 
     /** Begins to move that list to this site, which a promotion of another stream does first. Returns nothing without one. */
     default Optional<Reply> promoteList(final boolean isForced) {
+        return Optional.empty();
+    }
+
+    /** Begins a drill with that list, which the other streams then follow. Returns nothing without one. */
+    default Optional<Answer> drillList() throws IOException {
         return Optional.empty();
     }
 

@@ -16,6 +16,7 @@ import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamSettings;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.peer.Peer;
+import io.venation.link.internal.request.Answer;
 import io.venation.link.internal.request.LocalCall;
 import io.venation.link.internal.request.Order;
 import io.venation.link.internal.request.Reply;
@@ -110,6 +111,12 @@ final class SiteStream extends StreamContext implements AutoCloseable {
         final LocalCall call = new LocalCall(Request.Promote.of(isForced));
         calls.receive(call);
         return call.reply();
+    }
+
+    /** Begins a drill that this site asks for itself. */
+    Answer drill() throws IOException {
+        wake();
+        return roles.drill();
     }
 
     /** Returns whether a promotion waits at this site. */

@@ -4,6 +4,7 @@ import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.JournalSearch;
+import io.venation.link.internal.request.Answer;
 import io.venation.link.internal.request.Order;
 import io.venation.link.internal.request.Reply;
 import io.venation.link.internal.wire.Report;
@@ -55,7 +56,31 @@ class Together implements Ownership {
 
     @Override
     public int mark() {
-        return MARK;
+        final UUID drill = drill();
+        return drill == null ? MARK : (drill.hashCode() | 1) << 2; // so no real site is its partner
+    }
+
+    /** Returns null unless the list is in a drill. */
+    private UUID drill() {
+        final SiteStream own = streams.get(StreamList.NAME);
+        return own != null && own.isOpen() ? own.served.control.state().lineage.drill() : null;
+    }
+
+    @Override
+    public Optional<Answer> drillList() throws IOException {
+        final SiteStream own = streams.get(StreamList.NAME);
+        return own.isOpen() ? Optional.of(own.drill()) : Optional.empty();
+    }
+
+    /** Takes the remaining copies out of the real streams, at the site where a drill has begun. */
+    private void completeDrill(final SiteStream own) {
+        if (own.isWritable() && own.served.control.state().epoch().id().equals(drill())) {
+            for (final SiteStream stream : streams.all()) {
+                if (stream.isOpen() && stream.served.control.isCopy()) {
+                    stream.attempt(stream::drill);
+                }
+            }
+        }
     }
 
     @Override
@@ -192,6 +217,7 @@ class Together implements Ownership {
                 }
             });
         }
+        completeDrill(own);
         gather(isOwner(), nowNs);
         return 0;
     }

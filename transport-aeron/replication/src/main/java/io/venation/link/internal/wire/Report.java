@@ -43,7 +43,7 @@ public record Report(
      * @param question a random number, new for each promotion and before each gap; 0 before the first.
      * @param answered the questions that this site had received when it made the report.
      * @param fault    the error that has ended its last decision, or why it cannot continue as the original; otherwise an empty text.
-     * @param arbiter  an odd hash of the key at its arbiter; without one, 2 if its streams move together, and otherwise 0.
+     * @param arbiter  an odd hash of the key at its arbiter; without one, an even number if its streams move together, and otherwise 0.
      * @param generation the highest of the stream's row that it has stored; 0 without an arbiter.
      */
     public record Inquiry(long question, List<Long> answered, String fault, int arbiter, long generation) {
