@@ -72,7 +72,7 @@ final class ConsumerAudit {
                 && !permitted.get(message.previous.id)
                 && !permitted.get(message.id)
                 && !maySkip
-                && !world.siteAudit.hasTwinMessage(host) // it has copied a drill while it was empty
+                && !world.siteAudit.hasTwinMessage(host) // it has copied a clone of the original while it was empty
                 && !world.roles.isRolledBack()) {
             world.fail("a read-only site has moved the shared consumer of the original at " + host + " past "
                     + message.previous);
