@@ -127,6 +127,9 @@ final class SiteAudit {
     /** Checks that an original which invites clients after its start has, or waits for, the frames of each copy that has answered. */
     void onResumed(final ServiceProgram service, final long end) {
         final Host host = service.host;
+        if (host.holdings.isTwin()) { // the copies can get further frames from the real original meanwhile
+            return;
+        }
         for (final MemoryChannel channel : service.channels) {
             final Holdings other = channel.peerHost.holdings;
             other.rescan(); // it can just have rewound
