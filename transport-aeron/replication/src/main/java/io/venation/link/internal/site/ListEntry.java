@@ -2,6 +2,7 @@ package io.venation.link.internal.site;
 
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -35,8 +36,8 @@ sealed interface ListEntry {
                         "2 " + (listing.isForming() ? "forming " : "stream ") + listing.streamId() + " "
                                 + listing.epochId() + " " + listing.end() + " "
                                 + listing.directories().entrySet().stream()
-                                        .map(tags -> Long.toHexString(tags.getKey()) + ":"
-                                                + Long.toHexString(tags.getValue()))
+                                        .map(tags -> HexFormat.of().toHexDigits(tags.getKey()) + ":"
+                                                + HexFormat.of().toHexDigits(tags.getValue()))
                                         .collect(Collectors.joining(","))
                                 + " " + escape(name);
                     case Round(String name, UUID epochId, long end) ->
