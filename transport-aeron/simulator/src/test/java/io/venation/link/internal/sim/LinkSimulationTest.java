@@ -355,10 +355,10 @@ final class LinkSimulationTest {
     @ParameterizedTest
     @Tag("slow")
     @CsvSource({
-        "link.internal.peer.Follower, hasAwaitedFrames(, true, 748, is acknowledged with replicated=",
-        "journal.internal.PeerStatus, sharesIdentity(, false, 238, is acknowledged with replicated=",
+        "link.internal.peer.Follower, hasAwaitedFrames(, true, 839, is acknowledged with replicated=",
+        "journal.internal.PeerStatus, sharesIdentity(, false, 289, is acknowledged with replicated=",
         "link.internal.peer.Peer, mayPromote(, true, 306, a read-only site has moved",
-        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 400, records a gap",
+        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 478, records a gap",
         "journal.internal.SharedPosition, hasPassed(, false, 333, moves the shared consumer"
     })
     void shouldFindBrokenRule(
@@ -380,7 +380,7 @@ final class LinkSimulationTest {
                         "warnings(",
                         code -> code.invokestatic(list, "of", MethodTypeDesc.of(list), true)
                                 .areturn())
-                .assertFound(338, "does not name that site");
+                .assertFound(398, "does not name that site");
     }
 
     @Test
@@ -390,7 +390,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.site.Losses",
                         "describe(",
                         code -> code.loadConstant("").areturn())
-                .assertFound(18_016, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
+                .assertFound(19_553, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
     }
 
     @Test
@@ -410,6 +410,6 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.replica.Attempt",
                         "whereabouts(",
                         code -> code.loadConstant("").areturn())
-                .assertFound(2_649, "has stepped down", LinkFault.OUTAGES, LinkFault.FAILOVER);
+                .assertFound(2_830, "has stepped down", LinkFault.OUTAGES, LinkFault.FAILOVER);
     }
 }
