@@ -79,7 +79,7 @@ class SinkWorkersTest extends LinkSites {
 
     private Sink sink(final int handOverCount, final Halves.Copy... copies) throws IOException {
         final SessionContext context = context();
-        final Environment real = Threads.environment(context, new AgentTurns(context.aeron()));
+        final Environment real = Threads.environment(context, new AgentTurns(context.aeron()), List::of);
         final SessionEndpoint endpoint = SessionEndpoint.to("127.0.0.1", port, 0);
         return new Sink(
                 new Environment(

@@ -8,6 +8,11 @@ public interface Trust {
     /** Returns whether a site has the permission to promote a stream. Without keys, each site has it. */
     boolean mayPromote(String peer, String stream);
 
+    /** Returns whether a site may read an internal stream without a permission that names it. */
+    default boolean mayReadImplicitly(final String peer, final String stream) {
+        return false;
+    }
+
     /** Returns 64 bits of the id of a site's key, or {@link #NO_KEY}. */
     long key(String peer);
 

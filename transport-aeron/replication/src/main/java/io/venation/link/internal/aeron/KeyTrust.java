@@ -1,6 +1,7 @@
 package io.venation.link.internal.aeron;
 
 import io.venation.link.internal.Trust;
+import io.venation.link.internal.site.StreamList;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
 import io.venation.security.Permission;
@@ -9,7 +10,9 @@ import io.venation.security.TrustedNodes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Answers from the list of trusted nodes. The directory is null if the sessions use no keys. */
 final class KeyTrust implements Trust {
@@ -19,16 +22,37 @@ final class KeyTrust implements Trust {
     private record Reading(TrustedNodes nodes, long timeNs) {}
 
     private final KeyDirectory keys;
+    private final Supplier<List<String>> group;
     private volatile Reading last;
 
-    KeyTrust(final KeyDirectory keys) {
+    /** The supplier returns the streams that fail over together, and none without an arbiter. */
+    KeyTrust(final KeyDirectory keys, final Supplier<List<String>> group) {
         this.keys = keys;
+        this.group = group;
     }
 
     @Override
     public boolean mayPromote(final String peer, final String stream) {
         final TrustedNode node = find(peer);
-        return keys == null || (node != null && node.allows(Permission.Kind.PROMOTE, stream));
+        return keys == null
+                || (node != null && node.allows(Permission.Kind.PROMOTE, stream))
+                || isImplied(Permission.Kind.PROMOTE, peer, stream);
+    }
+
+    @Override
+    public boolean mayReadImplicitly(final String peer, final String stream) {
+        return isImplied(Permission.Kind.READ, peer, stream);
+    }
+
+    /** A permission for each stream of the group also holds for their list. */
+    private boolean isImplied(final Permission.Kind kind, final String peer, final String stream) {
+        final TrustedNode node = stream.equals(StreamList.NAME) ? find(peer) : null;
+        if (node == null) {
+            return false;
+        }
+        final List<String> others =
+                group.get().stream().filter(name -> !name.equals(stream)).toList();
+        return !others.isEmpty() && others.stream().allMatch(name -> node.allows(kind, name));
     }
 
     @Override

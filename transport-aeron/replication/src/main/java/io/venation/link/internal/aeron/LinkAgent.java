@@ -58,7 +58,8 @@ public final class LinkAgent implements Agent, AutoCloseable {
         this.context = context;
         this.plan = plan;
         turns = new AgentTurns(context.aeron());
-        final Environment env = Threads.environment(context, turns);
+        final Environment env = Threads.environment(
+                context, turns, () -> plan.failover == null || site == null ? List.of() : site.names());
         try {
             switch (plan.part) {
                 case WHOLE -> openSite(env);

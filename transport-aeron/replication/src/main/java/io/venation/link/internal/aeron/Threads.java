@@ -5,7 +5,9 @@ import io.venation.link.internal.Environment;
 import io.venation.link.internal.Turns;
 import io.venation.security.KeyDirectory;
 import io.venation.session.SessionContext;
+import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.agrona.concurrent.SystemEpochClock;
 
 /** Creates the environment of a link that runs on real threads and clocks. */
@@ -19,7 +21,8 @@ public final class Threads {
     private Threads() {}
 
     /** Returns the environment of the thread that uses a context. */
-    public static Environment environment(final SessionContext context, final Turns turns) {
+    public static Environment environment(
+            final SessionContext context, final Turns turns, final Supplier<List<String>> group) {
         final KeyDirectory keys =
                 context.nodes() == null ? null : context.nodes().keys();
         return new Environment(
@@ -29,7 +32,7 @@ public final class Threads {
                 WorkerThread::new,
                 turns,
                 keys,
-                new KeyTrust(keys),
+                new KeyTrust(keys, group),
                 context.totals(),
                 () -> EmbeddedDriver.refusedDatagrams(context.aeron()),
                 Runtime.getRuntime().availableProcessors() < LEAST_CORE_COUNT ? Environment.NEVER : HAND_OVER_COUNT,

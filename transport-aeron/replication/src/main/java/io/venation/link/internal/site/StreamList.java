@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.SavedTail;
 import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.Watermark;
@@ -11,6 +12,7 @@ import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.read.FrameCursor;
 import io.venation.store.StoreException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -48,6 +50,8 @@ public final class StreamList implements AutoCloseable {
     private long summaryFirst;
 
     private long summaryEnd;
+    private long cleanedGeneration;
+
     private boolean isRead;
 
     StreamList(final Path directory, final FrameKernels kernels) throws IOException {
@@ -67,10 +71,21 @@ public final class StreamList implements AutoCloseable {
                 : null;
     }
 
+    /** The entries that a rewind removes are no messages of a user, so nobody would write them again. */
+    private void deleteTails(final long generation) throws IOException {
+        if (generation != cleanedGeneration && !Files.exists(SavedTail.pendingPath(directory, generation))) {
+            cleanedGeneration = generation; // an error must not stop the list
+            for (final Path tail : SavedTail.list(directory)) {
+                SavedTail.delete(tail);
+            }
+        }
+    }
+
     /** Applies the durable entries. After a rewind, it begins again. */
     void update() throws IOException {
         final JournalControl control = cursor.control();
         isRead = false;
+        deleteTails(control.generation());
         if (cursor.generation() != control.generation() || cursor.next() < control.first()) {
             cursor.ignoreForks();
             cursor.moveTo(control.first());

@@ -3,6 +3,7 @@ package io.venation.link.internal.source;
 import io.venation.frame.internal.PrintableText;
 import io.venation.internal.codec.session.FailureCode;
 import io.venation.link.internal.Environment;
+import io.venation.link.internal.Trust;
 import io.venation.link.internal.wire.ReportExchange;
 import io.venation.security.KeyDirectory;
 import io.venation.security.Permission;
@@ -23,6 +24,8 @@ final class StreamAccess {
     private final String node;
 
     private final KeyDirectory keys;
+
+    private final Trust trust;
     /** Null if the list lacks the node. */
     private TrustedNode trusted;
 
@@ -35,6 +38,7 @@ final class StreamAccess {
         this.site = site;
         this.node = node;
         keys = node == null ? null : env.keys();
+        trust = env.trust();
         refresh();
     }
 
@@ -46,7 +50,9 @@ final class StreamAccess {
     }
 
     boolean allows(final String name) {
-        return keys == null || (trusted != null && trusted.allows(Permission.Kind.READ, name));
+        return keys == null
+                || (trusted != null
+                        && (trusted.allows(Permission.Kind.READ, name) || trust.mayReadImplicitly(node, name)));
     }
 
     /**

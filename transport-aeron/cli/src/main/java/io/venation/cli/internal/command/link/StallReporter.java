@@ -115,7 +115,11 @@ final class StallReporter implements AutoCloseable {
                 report("waiting for " + site.connection().name() + reason(site));
             }
         }
-        if (followsSet && sites.stream().noneMatch(site -> site.connection().state() == SiteStatus.State.STREAMING)) {
+        // An alert has its own remedy, and that site can have acknowledged messages that this one lacks.
+        if (followsSet
+                && sites.stream()
+                        .noneMatch(site -> site.connection().state() == SiteStatus.State.STREAMING
+                                || !site.alert().isEmpty())) {
             report(OneDisk.advice(directory, state));
         }
     }
