@@ -4,6 +4,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.Turns;
+import io.venation.link.internal.Worker;
 import io.venation.link.internal.proof.Signers;
 import io.venation.link.internal.scrub.BackgroundScrub;
 import io.venation.link.internal.wire.Channel;
@@ -34,6 +35,7 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
     private final Environment env;
     private final List<SourceStream> streams = new ArrayList<>();
     private final Signers signers;
+    private final Worker filler;
     private final Consumer<String> log;
     private final List<SourceSession> sessions = new ArrayList<>();
     private final BackgroundScrub scrub;
@@ -74,12 +76,13 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
         this.site = site;
         this.log = log;
         signers = new Signers(env, env.workers().apply(Signers.WORKER_NAME));
+        filler = env.workers().apply("venation-link-fill");
         scrub = new BackgroundScrub(env);
     }
 
     /** Starts to serve a journal. Unless it is alone, its events begin with its name. */
     public SourceStream add(final SourceStream.Options options, final boolean isAlone) throws IOException {
-        final SourceStream stream = new SourceStream(env, options, signers, isAlone);
+        final SourceStream stream = new SourceStream(env, options, signers, filler, isAlone);
         streams.add(stream);
         scrub.add(stream.directory, stream.control, stream::report);
         onChange.accept(streams);
@@ -262,7 +265,7 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
     /** Releases the journals. Close the channels first. */
     @Override
     public void close() {
-        CloseHelper.quietCloseAll(scrub, signers);
+        CloseHelper.quietCloseAll(scrub, filler, signers);
         CloseHelper.quietCloseAll(streams);
     }
 }

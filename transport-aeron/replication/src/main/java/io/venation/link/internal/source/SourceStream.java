@@ -20,6 +20,7 @@ import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.Turns;
+import io.venation.link.internal.Worker;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.peer.Peers;
 import io.venation.link.internal.proof.HeadSigner;
@@ -35,11 +36,14 @@ import io.venation.session.SessionException;
 import io.venation.store.StoreException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.collections.ArrayUtil;
@@ -63,6 +67,10 @@ public final class SourceStream implements AutoCloseable {
     private final Consumer<String> log;
     private final Signers signers;
     private final EarlyEnd earlyEnd;
+    private final Worker filler;
+
+    /** Of that worker. Only the thread of the source may log. */
+    private final Queue<String> events = new ConcurrentLinkedQueue<>();
 
     /** When each lasting problem was last logged. */
     private final Map<String, Long> loggedNs = new HashMap<>();
@@ -89,10 +97,16 @@ public final class SourceStream implements AutoCloseable {
     /** Null unless the journal was deleted or replaced. */
     private StoreException loss;
 
-    SourceStream(final Environment env, final Options options, final Signers signers, final boolean isAlone)
+    SourceStream(
+            final Environment env,
+            final Options options,
+            final Signers signers,
+            final Worker filler,
+            final boolean isAlone)
             throws IOException {
         this.env = env;
         this.signers = signers;
+        this.filler = filler;
         directory = options.directory();
         name = LinkProtocol.streamName(directory);
         retention = options.retention();
@@ -149,12 +163,30 @@ public final class SourceStream implements AutoCloseable {
                 }
                 retention.apply(directory, control, env.epochClock().time(), TimeUnit.NANOSECONDS.toMillis(nowNs), log);
                 sites = peers.list();
-                if (earlyEnd.runWithoutWriter(env.kernels())) {
-                    report("ended the last segment early, so that the retention can delete its expired messages");
-                }
+                endSegment();
             }
         } catch (final IOException e) {
             report(e);
+        }
+    }
+
+    /** The fillers take about as long as a segment of frames, so the other streams must not wait for them. */
+    private void endSegment() throws IOException {
+        for (String event = events.poll(); event != null; event = events.poll()) {
+            report(event);
+        }
+        final byte[] request = earlyEnd.pollWithoutWriter();
+        if (request != null) {
+            filler.execute(() -> {
+                try {
+                    if (earlyEnd.run(request, env.newKernels())) {
+                        events.add(
+                                "ended the last segment early, so that the retention can delete its expired messages");
+                    }
+                } catch (final IOException | UncheckedIOException e) {
+                    events.add("the last segment was not ended early: " + FileErrors.describe(directory, e));
+                }
+            });
         }
     }
 

@@ -119,13 +119,15 @@ public final class EarlyEnd {
         return GapNote.list(directory, control).stream().anyMatch(note -> note.number() >= last.number());
     }
 
-    /** Ends the segment if that is due and the journal has no writer, which would do it itself. Returns whether it has. */
-    public boolean runWithoutWriter(final FrameKernels kernels) throws IOException {
+    /** Returns a request if an early end is due and the journal has no writer, which would make it itself. Otherwise returns null. */
+    public byte[] pollWithoutWriter() throws IOException {
         final byte[] request = poll();
-        if (request == null || FrameJournal.hasWriter(directory)) {
-            return false;
-        }
-        try (FrameJournal journal = Originals.open(directory, kernels, epochClock, StreamContent.MESSAGES);
+        return request == null || FrameJournal.hasWriter(directory) ? null : request;
+    }
+
+    /** Ends the segment, unless the journal has got further frames since the request. Returns whether it has. Any thread. */
+    public boolean run(final byte[] request, final FrameKernels kernels) throws IOException {
+        try (FrameJournal journal = FrameJournal.open(directory, kernels, epochClock, false);
                 MessageSearch search = new MessageSearch(directory, journal.control(), kernels);
                 MessageEncoder encoder = encoder(journal, search.requireEnd(), search.lastLevel(), kernels)) {
             final long first = journal.next();

@@ -114,7 +114,9 @@ final class EarlyEndTest {
     }
 
     private boolean endAsSite() throws IOException {
-        final boolean hasEnded = new EarlyEnd(directory, control, this::nowNs, this::nowMs).runWithoutWriter(kernels);
+        final EarlyEnd end = new EarlyEnd(directory, control, this::nowNs, this::nowMs);
+        final byte[] request = end.pollWithoutWriter();
+        final boolean hasEnded = request != null && end.run(request, kernels);
         if (hasEnded) {
             touch();
         }

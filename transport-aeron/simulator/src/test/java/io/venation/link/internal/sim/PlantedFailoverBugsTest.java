@@ -13,7 +13,7 @@ final class PlantedFailoverBugsTest {
 
     /** The bugs are: a read ends the wait for a site, any copy takes over, and a site is admitted before it has caught up. */
     @ParameterizedTest
-    @CsvSource({"GroupSeat, mayStopAwaiting(, 857", "GroupSeat, isMember(, 1605", "StreamSeat, hasCaughtUp(, 1091"})
+    @CsvSource({"GroupSeat, mayStopAwaiting(, 857", "GroupSeat, isMember(, 1657", "StreamSeat, hasCaughtUp(, 1563"})
     void shouldFindConditionThatAlwaysHolds(final String type, final String method, final long seed)
             throws ReflectiveOperationException {
         new PlantedBug(SITE + type, method, code -> code.iconst_1().ireturn())
@@ -35,7 +35,7 @@ final class PlantedFailoverBugsTest {
                         "io.venation.link.internal.site.DiskProbe",
                         "isFailing(",
                         code -> code.iconst_0().ireturn())
-                .assertFound(269, "its disk is dead", LinkFault.DEAD_DISK);
+                .assertFound(284, "its disk is dead", LinkFault.DEAD_DISK);
     }
 
     @Test
@@ -44,7 +44,7 @@ final class PlantedFailoverBugsTest {
                         "io.venation.link.internal.arbiter.Generations",
                         "isOfRow(",
                         code -> code.iconst_0().ireturn())
-                .assertFound(1908, BROKEN, LinkFault.SECOND_ARBITER);
+                .assertFound(2073, BROKEN, LinkFault.SECOND_ARBITER);
     }
 
     @Test
