@@ -71,8 +71,9 @@ public final class StreamList implements AutoCloseable {
                 : null;
     }
 
-    /** The entries that a rewind removes are no messages of a user, so nobody would write them again. */
-    private void deleteTails(final long generation) throws IOException {
+    /** With an arbiter, most failovers rewind a round, which nobody would write again. */
+    void deleteTails() throws IOException {
+        final long generation = cursor.control().generation();
         if (generation != cleanedGeneration && !Files.exists(SavedTail.pendingPath(directory, generation))) {
             cleanedGeneration = generation; // an error must not stop the list
             for (final Path tail : SavedTail.list(directory)) {
@@ -85,7 +86,6 @@ public final class StreamList implements AutoCloseable {
     void update() throws IOException {
         final JournalControl control = cursor.control();
         isRead = false;
-        deleteTails(control.generation());
         if (cursor.generation() != control.generation() || cursor.next() < control.first()) {
             cursor.ignoreForks();
             cursor.moveTo(control.first());

@@ -228,6 +228,9 @@ class Together implements Ownership {
         if (own.isWritable()) {
             own.served.control.requireSites(site.links.isEmpty() ? 0 : 1, true);
         }
+        if (site.options.arbitration() != null) {
+            list.deleteTails();
+        }
         list.update();
     }
 

@@ -151,7 +151,8 @@ final class SecondStream {
     /** Returns null if all sites have the same stream or none, and its original is that of the main stream. */
     String difference(final Host original) {
         for (final Host host : world.hosts) {
-            if (host.disk.files(LIST).stream().anyMatch(file -> file.startsWith(LIST + "/tail-"))) {
+            if (world.arbiter != null
+                    && host.disk.files(LIST).stream().anyMatch(file -> file.startsWith(LIST + "/tail-"))) {
                 return host + " keeps a tail of the list";
             }
         }
