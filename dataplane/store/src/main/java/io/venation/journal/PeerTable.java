@@ -51,9 +51,8 @@ final class PeerTable {
     List<PeerStatus> list() {
         final List<PeerStatus> peers = new ArrayList<>();
         for (int i = 0; i < PEER_LIMIT; i++) {
-            final PeerStatus entry = entry(i);
-            if (!entry.name().isEmpty()) {
-                peers.add(entry);
+            if (PeerStatus.hasName(memory, PEERS_OFFSET + (long) i * PEER_LENGTH)) {
+                peers.add(entry(i));
             }
         }
         return peers;

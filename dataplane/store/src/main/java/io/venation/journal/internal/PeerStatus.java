@@ -215,6 +215,11 @@ public final class PeerStatus {
         return new String(bytes, 0, end, StandardCharsets.UTF_8);
     }
 
+    /** Returns whether an entry is in use. Allocates nothing. */
+    public static boolean hasName(final MemorySegment memory, final long entry) {
+        return memory.get(ValueLayout.JAVA_BYTE, entry + PeerEntryEncoder.nameEncodingOffset()) != 0;
+    }
+
     /** Returns the name of the peer. */
     public String name() {
         return text(memory, PeerEntryEncoder.nameEncodingOffset(), NAME_LIMIT);
@@ -349,7 +354,7 @@ public final class PeerStatus {
     /** Returns the disagreement with this peer, or null. */
     public Alert alert() {
         final long code = get(PeerEntryEncoder.alertEncodingOffset());
-        return Stream.of(Alert.values())
+        return code == 0 ? null : Stream.of(Alert.values())
                 .filter(alert -> alert.code == code)
                 .findAny()
                 .orElse(null);

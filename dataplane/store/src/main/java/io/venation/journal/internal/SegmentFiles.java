@@ -13,7 +13,8 @@ public final class SegmentFiles {
     public static final String PREFIX = "frames-";
     public static final String PENDING_PREFIX = "pending-";
     public static final String HEADS_PREFIX = "heads-";
-    private static final Pattern NUMBER = Pattern.compile("\\d{16}");
+    private static final int DIGIT_COUNT = 16;
+ private static final Pattern NUMBER = Pattern.compile("\\d{" + DIGIT_COUNT + "}");
 
     private SegmentFiles() {}
 
@@ -27,7 +28,8 @@ public final class SegmentFiles {
     }
 
     public static Path path(final Path directory, final String prefix, final long number) {
-        return directory.resolve(prefix + String.format(Locale.ROOT, "%016d", number));
+        final String digits = Long.toString(number);
+ return directory.resolve(prefix + "0".repeat(Math.max(0, DIGIT_COUNT - digits.length())) + digits);
     }
 
     /**

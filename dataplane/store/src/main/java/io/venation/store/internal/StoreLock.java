@@ -5,8 +5,6 @@ import io.venation.internal.SystemLock;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -174,8 +172,8 @@ public final class StoreLock implements AutoCloseable {
 
     private static String host() {
         try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (final UnknownHostException e) {
+            return HostName.get();
+        } catch (final IOException e) {
             return "an unknown host";
         }
     }

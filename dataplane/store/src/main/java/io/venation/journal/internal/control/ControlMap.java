@@ -3,7 +3,7 @@ package io.venation.journal.internal.control;
 import io.venation.internal.SystemLock;
 import io.venation.internal.codec.journal.JournalControlEncoder;
 import io.venation.internal.codec.journal.PeerEntryEncoder;
-import io.venation.journal.internal.DiskMonitors;
+import io.venation.journal.internal.DirectoryMonitors;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.Timing;
 import io.venation.nativehash.internal.Futex;
@@ -88,7 +88,7 @@ public final class ControlMap implements AutoCloseable {
     private static final VarHandle LONG = ValueLayout.JAVA_LONG.varHandle();
 
     /** Open the file only with its monitor. A POSIX lock excludes no other thread, and ends if any thread closes the file. */
-    public static final DiskMonitors MONITORS = new DiskMonitors();
+    public static final DirectoryMonitors MONITORS = new DirectoryMonitors();
 
     /** Runs with the lock of the file. */
     @FunctionalInterface

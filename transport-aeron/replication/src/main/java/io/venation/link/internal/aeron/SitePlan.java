@@ -1,5 +1,6 @@
 package io.venation.link.internal.aeron;
 
+import io.venation.store.internal.HostName;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.PlaneContext;
 import io.venation.frame.internal.PrintableText;
@@ -114,13 +115,6 @@ public final class SitePlan implements Cloneable {
         }
     }
 
-    /** Returns the name of this machine. */
-    public static String hostName() throws IOException {
-        final Path file = Path.of("/proc/sys/kernel/hostname"); // needs no name service
-        return Files.isReadable(file)
-                ? Files.readAllLines(file).getFirst()
-                : InetAddress.getLocalHost().getHostName();
-    }
 
     /** Adds a peer. Its host is resolved for each connection, because addresses can change. */
     public void addPeer(final String text, final NodeAddress address, final int receivePort) {
@@ -152,9 +146,9 @@ public final class SitePlan implements Cloneable {
             return "site"; // each peer uses the name under which it trusts this site
         }
         if (endpoint == null) {
-            return hostName();
+            return HostName.get();
         }
         final InetSocketAddress own = endpoint.address();
-        return own.getAddress().isAnyLocalAddress() ? hostName() + ":" + own.getPort() : endpoint.name();
+        return own.getAddress().isAnyLocalAddress() ? HostName.get() + ":" + own.getPort() : endpoint.name();
     }
 }

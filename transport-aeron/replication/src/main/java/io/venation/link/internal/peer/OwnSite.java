@@ -97,16 +97,16 @@ public final class OwnSite {
     }
 
     /** Notes that the journal is a prefix of a source, and has its epoch. */
-    public void follow(final Peer source, final FollowReply reply) throws IOException {
+    public void follow(final Peer source, final SiteFacts site, final boolean isOriginal) throws IOException {
         final SiteFacts facts = established();
         final UUID epochId = control.state().epoch().id();
         final boolean isNews = source.key() != Trust.NO_KEY
-                && (reply.isOriginal() || !best.original().epochId().equals(epochId));
+                && (isOriginal || !best.original().epochId().equals(epochId));
         store(
                 facts.with(facts.provenance()
-                        .continuedBy(source.provenance(reply.site(), reply.isOriginal()), receivedEnd(), true)),
+                        .continuedBy(source.provenance(site, isOriginal), receivedEnd(), true)),
                 isNews
-                        ? new SiteFile.Original(epochId, source.name, source.key(), reply.isOriginal())
+                        ? new SiteFile.Original(epochId, source.name, source.key(), isOriginal)
                         : best.original());
     }
 

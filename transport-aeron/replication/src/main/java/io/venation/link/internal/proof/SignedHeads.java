@@ -1,7 +1,7 @@
 package io.venation.link.internal.proof;
 
 import io.venation.internal.SystemLock;
-import io.venation.journal.internal.DiskMonitors;
+import io.venation.journal.internal.DirectoryMonitors;
 import io.venation.journal.internal.SegmentFiles;
 import io.venation.security.NodeId;
 import io.venation.store.internal.StoreFiles;
@@ -19,7 +19,7 @@ import java.util.List;
  * different processes can write to it.
  */
 public final class SignedHeads {
-    private static final DiskMonitors MONITORS = new DiskMonitors();
+    private static final DirectoryMonitors MONITORS = new DirectoryMonitors();
 
     private SignedHeads() {}
 

@@ -1,6 +1,8 @@
 package io.venation.link.internal.sink;
 
-import io.venation.journal.internal.DiskMonitors;
+import java.io.IOException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import io.venation.link.internal.Environment;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +22,7 @@ final class Disks implements AutoCloseable {
 
     /** Returns the disk of a journal. The caller must {@link #leave} it. */
     Disk join(final Path directory) {
-        final Object id = DiskMonitors.diskOf(directory);
+        final Object id = deviceOf(directory);
         Disk disk =
                 disks.stream().filter(each -> id.equals(each.id)).findFirst().orElse(null);
         if (disk == null) {
@@ -36,6 +38,15 @@ final class Disks implements AutoCloseable {
         disk.id = id;
         usedCount += disk.journalCount++ == 0 ? 1 : 0;
         return disk;
+    }
+
+    /** Returns 0 if the file system does not tell. */
+    private static Object deviceOf(final Path directory) {
+        try {
+            return directory.getFileSystem().equals(FileSystems.getDefault()) ? Files.getAttribute(directory, "unix:dev") : 0;
+        } catch (final IOException _) { // the next write reports it
+            return 0;
+        }
     }
 
     void leave(final Disk disk) {

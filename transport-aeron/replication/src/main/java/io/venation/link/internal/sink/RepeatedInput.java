@@ -1,5 +1,7 @@
 package io.venation.link.internal.sink;
 
+import io.venation.journal.internal.LazyMemory;
+
 import io.venation.frame.internal.OffHeap;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
@@ -34,8 +36,7 @@ final class RepeatedInput implements AutoCloseable {
     private final FrameJournal journal;
     private final JournalReader earlier;
     private final FrameVerifier verifier;
-    private final Arena arena = Arena.ofShared();
-    private final long frame = arena.allocate(SealedFrameLayout.LENGTH, 64).address();
+    private final LazyMemory memory = new LazyMemory(SealedFrameLayout.LENGTH);
 
     private final long[] sequences = new long[JournalReader.BATCH_LIMIT];
     private final long[] originals = new long[JournalReader.BATCH_LIMIT];
@@ -98,7 +99,8 @@ final class RepeatedInput implements AutoCloseable {
         if (original < 0 || earlier.read(original, Math.min(original + 1, sequence)) != 1) {
             throw new MissingOriginalException(sequence);
         }
-        OffHeap.copy(earlier.address(), frame, SealedFrameLayout.LENGTH);
+        final long frame = memory.address();
+ OffHeap.copy(earlier.address(), frame, SealedFrameLayout.LENGTH);
         OffHeap.putU64(frame + SealedFrameLayout.LINK_SEQUENCE_OFFSET, sequence);
         OffHeap.put(frame + SealedFrameLayout.RECEIPT_OFFSET, receipts[repeatIndex], 0, ReceiptLayout.LENGTH);
         if (verifier.verify(frame, SealedFrameLayout.LENGTH, 1, sequence, true) != 1) {
@@ -110,6 +112,6 @@ final class RepeatedInput implements AutoCloseable {
     @Override
     public void close() {
         CloseHelper.quietClose(earlier);
-        arena.close();
+        memory.free();
     }
 }

@@ -58,7 +58,7 @@ public final class Sink implements AutoCloseable {
         this(env, dialer, null, requireDistinct(copies).getFirst().log());
         try {
             for (final SinkStream.Options copy : copies) {
-                scrub.add(copy.directory(), add(copy, copies.size() == 1)::report);
+                scrub.add(copy.directory(), add(new SinkStream(env, copy, disks, copies.size() == 1), null)::report);
             }
         } catch (final IOException | RuntimeException e) {
             close();
@@ -81,10 +81,17 @@ public final class Sink implements AutoCloseable {
         retry = new Retry(log);
     }
 
-    /** Starts to copy a stream. Unless it is alone, its events begin with its name. */
-    public SinkStream add(final SinkStream.Options copy, final boolean isAlone) throws IOException {
-        final SinkStream stream = new SinkStream(env, copy, disks, isAlone);
-        stream.open();
+    /** Starts to copy a stream. It takes the journal, which is null unless the caller has opened it. */
+    public SinkStream add(final SinkStream.Options copy, final FrameJournal journal) throws IOException {
+        return add(new SinkStream(env, copy, disks, false), journal);
+    }
+
+    private SinkStream add(final SinkStream stream, final FrameJournal journal) throws IOException {
+        if (journal == null) {
+            stream.open();
+        } else {
+            stream.use(journal);
+        }
         streams.add(stream);
         if (link != null) {
             link.add(stream);
@@ -92,14 +99,12 @@ public final class Sink implements AutoCloseable {
         return stream;
     }
 
-    /** Stops copying a stream, and releases its journal. */
-    public void remove(final SinkStream stream, final String reason) {
-        if (streams.remove(stream)) {
-            if (link != null) {
-                link.remove(stream, stream.giveUp(reason));
-            }
-            stream.close();
+    /** Stops copying a stream. Returns its journal, which the caller must close, or null. */
+    public FrameJournal remove(final SinkStream stream, final String reason) {
+        if (streams.remove(stream) && link != null) {
+            link.remove(stream, stream.giveUp(reason));
         }
+        return stream.release();
     }
 
     /** Returns the reports of the source, or null if it is not connected. */

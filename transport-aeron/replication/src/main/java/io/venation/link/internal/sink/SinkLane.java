@@ -384,7 +384,7 @@ final class SinkLane extends Lane {
         failback.follow();
         stream.adopt(reply.gaps());
         final OwnSite own = stream.peers().own;
-        own.follow(source, reply);
+        own.follow(source, reply.site(), reply.isOriginal());
         // A repair without a proof must not change frames for which this site vouches.
         isTrusted = own.provenance().end()
                 <= Math.max(provenance().end(), journal().control().first());

@@ -160,7 +160,7 @@ public final class SinkStream implements AutoCloseable {
         peers.own.establish(() -> newId);
     }
 
-    private void use(final FrameJournal opened) {
+    void use(final FrameJournal opened) {
         journal = opened;
         peers = new Peers(env, directory, name, journal.control(), this::report);
         disk = disks.join(directory);
@@ -496,17 +496,19 @@ public final class SinkStream implements AutoCloseable {
         options.log().accept(logPrefix + event);
     }
 
-    /** Forces the journal to disk, and releases it for other processes. */
-    @Override
-    public void close() {
+    /** Ends all work on the journal, and returns it, or null. */
+ FrameJournal release() {
         if (disk != null) {
             pipeline.reset();
             forcer.finish();
             disk.signers.remove(signer);
             disks.leave(disk);
             reportEvents();
-            disk = null;
-        }
-        CloseHelper.quietClose(journal);
+            disk = null; } return journal; }
+
+    /** Forces the journal to disk, and releases it for other processes. */
+    @Override
+    public void close() {
+        CloseHelper.quietClose(release());
     }
 }

@@ -322,8 +322,7 @@ final class Arbitration extends Together {
             throws IOException {
         seat.observe(record == null ? null : record.row(), nowNs);
         if (seat.isElected()) {
-            own.stopFollowing();
-            seat.takeOver();
+            own.afterLane(seat::takeOver).run();
             own.wake();
         }
         final Optional<String> flaw = check.flawOfList(seat, record);

@@ -1,5 +1,11 @@
 package io.venation.link.internal.site;
 
+import io.venation.journal.internal.ChainPosition;
+import io.venation.journal.internal.SiteRole;
+import io.venation.journal.internal.StreamEpoch;
+import io.venation.link.internal.peer.Peer;
+import org.agrona.CloseHelper;
+
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
@@ -12,6 +18,7 @@ import io.venation.link.internal.request.Order;
 import io.venation.link.internal.sink.DiskFault;
 import io.venation.link.internal.sink.SinkStream;
 import io.venation.link.internal.wire.Report;
+import java.util.concurrent.atomic.AtomicReference;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -110,17 +117,62 @@ final class Following {
             stop();
         }
         if (copy == null && best != null && !(state != null && FrameJournal.hasWriter(stream.directory))) {
-            start(best, heals);
+            open(best, heals, afterGap != null);
         } else if (copy == null && best != null && state.isWritable() && !heals) {
             stream.logOnce("this site follows " + best.name() + " when its writer has ended");
         }
         if (copy != null) {
-            copy.allowGapAt(afterGap == null ? -1 : end());
-            copy.allowRewind(stream.allows(Order.REWIND));
+ permit(afterGap != null);
+ }
+    }
+
+    private void permit(final boolean allowsGap) {
+        copy.allowGapAt(allowsGap ? end() : -1);
+        copy.allowRewind(stream.allows(Order.REWIND));
+    }
+
+    /** Opens the journal beside those of the other streams, and then requests its lane. */
+    private void open(final Link link, final boolean heals, final boolean allowsGap) throws IOException {
+        if (stream.served == null) {
+            start(link, heals, null);
+            return;
+        }
+        final Report.Journal source = stream.reportOf(link).journal();
+        final Peer peer = stream.served.peers.named(link.peer());
+        final AtomicReference<FrameJournal> opened = new AtomicReference<>();
+        stream.defer(
+                () -> {
+                    final FrameJournal journal = openJournal();
+                    try {
+                        followSuccessor(journal, peer, source);
+                    } catch (final IOException _) {
+                        // The lane tries again, and shows the error to the source.
+                    } finally {
+                        opened.set(journal);
+                    }
+                },
+                () -> {
+                    start(link, heals, opened.get());
+                    permit(allowsGap);
+                });
+    }
+
+    /** If the source leads the next epoch, and that begins exactly at the end of this copy, the lane would have nothing to compare. */
+    private void followSuccessor(final FrameJournal journal, final Peer peer, final Report.Journal source) throws IOException {
+        final SiteState state = journal.control().state();
+        final StreamEpoch next = source.lineage().last();
+        if (source.isOriginal()
+                && state.role().equals(new SiteRole.FencedCopy(next))
+                && next.parent().equals(state.epoch().id())
+                && next.start().equals(new ChainPosition(journal.next(), journal.chainHead()))
+                && journal.next() >= journal.control().expectedEnd()) {
+            stream.served.peers.own.expect(peer.provenance(source.site(), true), false);
+            journal.follow(source.lineage());
+            stream.served.peers.own.follow(peer, source.site(), true);
         }
     }
 
-    private void start(final Link link, final boolean heals) throws IOException {
+    private void start(final Link link, final boolean heals, final FrameJournal journal) throws IOException {
         final SiteOptions options = stream.site.options;
         copy = link.sink()
                 .add(
@@ -132,9 +184,7 @@ final class Following {
                                 false,
                                 false,
                                 stream.retention(),
-                                options.log()),
-                        false);
-        followed = link;
+                                options.log()), journal); followed = link;
         copy.heals(heals);
         copy.requireDirectory();
         copy.hasArbiter(stream.site.options.arbitration() != null);
@@ -231,17 +281,30 @@ final class Following {
 
     /** Releases the journal, so that it can take another role. */
     void stop() {
-        if (copy != null) {
-            followed.sink().remove(copy, "this site no longer copies the stream from there");
-            copy = null;
-            followed = null;
-        }
+        CloseHelper.quietClose(endLane());
+    }
+
+    /** Ends the lane. Returns a step for any thread, which first releases the journal of that lane. */
+    StreamContext.Step afterLane(final StreamContext.Step step) {
+        final FrameJournal journal = endLane();
+        return () -> {
+            CloseHelper.quietClose(journal);
+            step.run();
+        };
+    }
+
+    /** Returns the open journal of the lane, or null. */
+    private FrameJournal endLane() {
+        final FrameJournal journal = copy == null ? null : followed.sink().remove(copy, "this site no longer copies the stream from there");
+        copy = null;
+        followed = null;
+        return journal;
     }
 
     /** Stops, and opens the journal for a change of its role. */
     FrameJournal openJournal() throws IOException {
         stop();
-        return FrameJournal.open(stream.directory, stream.site.env.kernels(), stream.site.env.epochClock(), true);
+        return FrameJournal.open(stream.directory, stream.site.env.newKernels(), stream.site.env.epochClock(), true);
     }
 
     /** Drops what belongs to a journal that is closed. */

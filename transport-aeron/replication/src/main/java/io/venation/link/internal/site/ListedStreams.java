@@ -237,8 +237,7 @@ final class ListedStreams {
                 return;
             }
             if (seat.isElected()) {
-                stream.stopFollowing();
-                writes.put(stream, seat::takeOver);
+                writes.put(stream, stream.afterLane(seat::takeOver));
                 elected.add(stream);
                 return;
             }
@@ -251,7 +250,8 @@ final class ListedStreams {
         final List<SiteState> before = writes.keySet().stream()
                 .map(stream -> stream.served.control.state())
                 .toList();
-        SideBySide.run(writes);
+        writes.forEach((stream, write) -> site.steps.add(write, stream::attempt));
+ site.steps.run();
         hasMoreWrites = writes.size() == WRITE_LIMIT
                 && before.getLast().commit
                         != List.copyOf(writes.keySet()).getLast().served.control.state().commit;

@@ -27,7 +27,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,7 +55,10 @@ final class RoleChanges implements AutoCloseable {
     /** Of the shared positions that a successor needs; 0 if there are none. */
     private long ticket;
 
-    /** Null if the last effects have changed the situation. */
+    /** Of the present decision. */
+ private int stepCount;
+
+ /** Null if the last effects have changed the situation. */
     private Watched watched;
 
     /** The facts of the last situation that can change without a report. */
@@ -134,29 +137,45 @@ final class RoleChanges implements AutoCloseable {
                         : List.of());
     }
 
-    void decide(final List<Heard> heard, final long nowNs) throws IOException {
-        final List<Report> reports = heard.stream().map(Heard::report).toList();
-        for (int i = 0;
-                i < STEP_LIMIT && stream.replica.needsSituation(control().state(), reports);
-                i++) {
-            if (stream.replica.isFetching()) {
-                canvass.appendFetched();
-            }
-            watched = watch(); // before the other facts, so that no later change is missed
-            final Map<Neighbour, Heard> neighbours = new LinkedHashMap<>();
-            for (final Heard each : heard) {
-                neighbours.put(describe(each), each);
-            }
-            final List<Effect> effects = stream.replica.step(
-                    new Event.Situation(nowNs, own(), List.copyOf(neighbours.keySet()), surroundings()));
+    /** Begins a decision of the stream. */
+    void begin() {
+        stepCount = 0;
+    }
+
+    /** Takes the steps that the replica wants, and then continues the decision. */
+    void decide(final List<Heard> heard, final long nowNs, final StreamContext.Step then) throws IOException {
+        if (++stepCount > STEP_LIMIT || !stream.replica.needsSituation(control().state(), heard.stream().map(Heard::report).toList())) {
+            then.run();
+            return;
+        }
+        if (stream.replica.isFetching()) {
+            canvass.appendFetched();
+        }
+        watched = watch(); // before the other facts, so that no later change is missed
+        final Map<Neighbour, Heard> neighbours = new IdentityHashMap<>();
+        final List<Neighbour> described = new ArrayList<>();
+        for (final Heard each : heard) {
+            described.add(describe(each));
+            neighbours.put(described.getLast(), each);
+        }
+        final List<Effect> effects = stream.replica.step(new Event.Situation(nowNs, own(), described, surroundings()));
+        final StreamContext.Step all = () -> {
             for (final Effect effect : effects) {
                 run(effect, neighbours);
             }
-            if (effects.isEmpty() || stream.replica.isFetching()) {
-                return;
-            }
+        };
+        final StreamContext.Step next = effects.isEmpty() || stream.replica.isFetching() ? then : () -> {
             update(nowNs);
             watched = null;
+            decide(heard, nowNs, then);
+        };
+        if (effects.stream().anyMatch(Effect.OfEpoch.class::isInstance)) {
+            stream.defer(following.afterLane(all), next);
+        } else if (effects.stream().anyMatch(Effect.OfState.class::isInstance)) {
+            stream.defer(all, next);
+        } else {
+            all.run();
+            next.run();
         }
     }
 
@@ -287,8 +306,7 @@ final class RoleChanges implements AutoCloseable {
         try {
             control().update(state -> state.request = Objects.requireNonNullElse(state.request, id));
         } catch (final IOException e) {
-            refuse(
-                    "this site cannot store its request (" + FileCommitter.reason(e)
+            refuse("this site cannot store its request (" + FileCommitter.reason(e)
                             + "). This attempt has changed no role, but it is unknown whether the original has handed over before");
         }
     }

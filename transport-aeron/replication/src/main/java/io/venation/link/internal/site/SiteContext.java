@@ -20,6 +20,7 @@ final class SiteContext {
     final Environment env;
     final SiteOptions options;
     final Source source;
+ final SideBySide steps;
     final List<Link> links = new ArrayList<>();
 
     /** The connections that have reported, in both directions. */
@@ -41,10 +42,11 @@ final class SiteContext {
     private long version;
     private boolean isHurried;
 
-    SiteContext(final Environment env, final SiteOptions options, final Source source) {
+    SiteContext(final Environment env, final SiteOptions options, final Source source, final SideBySide steps) {
         this.env = env;
         this.options = options;
         this.source = source;
+ this.steps = steps;
     }
 
     /** Returns whether the streams move together, so that the site has a {@link StreamList}. */

@@ -25,6 +25,10 @@ public record SiteOptions(
         int segmentFrames,
         ArbiterSettings arbitration,
         Consumer<String> log) {
+    SiteOptions withLog(final Consumer<String> other) {
+        return new SiteOptions(name, directories, requests, listens, creates, rewinds, restarts, retention, segmentFrames, arbitration, other);
+    }
+
     boolean allows(final Order order) {
         return switch (order) {
             case CREATE -> creates;

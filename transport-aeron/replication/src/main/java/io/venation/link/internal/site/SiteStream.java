@@ -72,6 +72,9 @@ final class SiteStream extends StreamContext implements AutoCloseable {
     /** Null without an arbiter or a journal. */
     private Seat seat;
 
+    /** Whether the present decision continues after a durable step. */
+    private boolean isDeferred;
+
     private boolean mayHavePlan;
     private Report report;
 
@@ -101,9 +104,9 @@ final class SiteStream extends StreamContext implements AutoCloseable {
         return Optional.ofNullable(seat()).map(Seat::namedEpoch);
     }
 
-    /** Releases the journal, so that its seat can take it over. */
-    void stopFollowing() {
-        following.stop();
+    /** Ends the lane. Returns a step for any thread, which first releases the journal of that lane. */
+    Step afterLane(final Step step) {
+        return following.afterLane(step);
     }
 
     /** Begins a promotion that this site asks for itself. */
@@ -165,9 +168,9 @@ final class SiteStream extends StreamContext implements AutoCloseable {
             return;
         }
         restNs = nowNs;
-        try {
-            try {
-                open();
+        roles.begin();
+        proceed(() -> {
+            try { open();
             } finally {
                 calls.accept(nowNs);
             }
@@ -178,13 +181,32 @@ final class SiteStream extends StreamContext implements AutoCloseable {
             } else if (following.link() == null && isCreationWanted() && mayCreate()) {
                 create(nowNs);
             } else {
-                following.decide(null, nowNs);
+                following.decide(null, nowNs); }
+        });
+    }
+
+    @Override
+    void defer(final Step step, final Step then) {
+        isDeferred = true;
+        site.steps.add(step, outcome -> proceed(() -> {
+            outcome.run();
+            then.run();
+        }));
+    }
+
+    /** Runs a part of a decision. After the last one, it makes the report. */
+    private void proceed(final Step part) {
+        isDeferred = false;
+        try {
+            part.run();
+            if (isDeferred) {
+                return;
             }
             if (served == null) {
                 publish(allows(Order.CREATE) ? Report.Kind.CREATING : Report.Kind.NOTHING, null, true, "");
             } else {
                 describe(site.group.fault());
-                restNs = isAtRest() ? nowNs + REST_NS : nowNs;
+                restNs += isAtRest() ? REST_NS : 0;
             }
         } catch (final IOException | UncheckedIOException e) {
             final IOException cause =
@@ -331,12 +353,26 @@ final class SiteStream extends StreamContext implements AutoCloseable {
 
     private void takeRole(final long nowNs) throws IOException {
         checkIdentity(nowNs);
-        final List<Heard> heard = meetPeers();
-        if (seat instanceof GroupSeat group) {
+        final List<Heard> heard = hearPeers();
+        final SiteState state = served.control.state();
+        if (state.role().fence() == null
+                && heard.stream().anyMatch(each -> state.lineage.relationOf(each.journal().lineage()) == Lineage.Relation.NEWER)) {
+            defer(() -> meet(heard), () -> changeRole(heard, nowNs)); // it stores a fence
+        } else {
+            meet(heard);
+            changeRole(heard, nowNs);
+        }
+    }
+
+    private void changeRole(final List<Heard> heard, final long nowNs) throws IOException {
+        if (seat instanceof final GroupSeat group) {
             group.hear(heard);
         }
         resumption.decide(heard, nowNs);
-        roles.decide(heard, nowNs);
+        roles.decide(heard, nowNs, () -> playRole(heard, nowNs));
+    }
+
+    private void playRole(final List<Heard> heard, final long nowNs) throws IOException {
         final SiteState state = served.control.state();
         conflicts.observe(served, state, site.env.epochClock().time());
         if (!role(state).equals(role(decided))) {
@@ -348,9 +384,6 @@ final class SiteStream extends StreamContext implements AutoCloseable {
                     .forEach(peer -> peer.alert(null));
         }
         decided = state;
-        if (!replica.isFetching()) {
-            following.decide(state, nowNs);
-        }
         watchForOriginal(state, heard, nowNs);
         if (resumption.isAsking()) {
             dueNs = nowNs + RESUMING_CHECK_NS;
@@ -364,9 +397,10 @@ final class SiteStream extends StreamContext implements AutoCloseable {
                 && !heard.isEmpty()
                 && FrameJournal.hasWriter(directory)) {
             dueNs = nowNs;
-            site.hurry();
+            site.hurry(); } claim();
+        if (!replica.isFetching()) {
+            following.decide(state, nowNs);
         }
-        claim();
     }
 
     /**
@@ -405,7 +439,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
         }
     }
 
-    private List<Heard> meetPeers() throws IOException {
+    private List<Heard> hearPeers() throws IOException {
         final List<Heard> heard = new ArrayList<>();
         final Map<UUID, String> names = new HashMap<>();
         for (final ReportExchange exchange : List.copyOf(site.exchanges).reversed()) {
@@ -423,9 +457,12 @@ final class SiteStream extends StreamContext implements AutoCloseable {
                 peer.alert(alertFor(other.journal().lineage()));
                 continue;
             }
-            heard.addFirst(new Heard(peer, other, exchange));
-        }
-        for (final Heard each : heard) {
+            heard.addFirst(new Heard(peer, other, exchange)); }
+ return heard;
+ }
+
+ private void meet(final List<Heard> heard) throws IOException {
+ for (final Heard each : heard) {
             final Report other = each.report();
             final Peer peer = each.peer();
             peer.onReport(other.journal());
@@ -437,11 +474,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
                     && entry.durable() != 0
                     && other.journal().durable() >= served.control.durable()) {
                 entry.durable(0, entry.heardMs()); // it follows another site, so it does not lag behind this one
-                entry.failure("");
-            }
-        }
-        return heard;
-    }
+                entry.failure(""); } } }
 
     /** A site in a drill expects that its peers have another stream. */
     private Alert alertFor(final Lineage other) {

@@ -76,12 +76,13 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
      *
      * @throws IOException if a required directory contains other files, or another site runs on it.
      */
-    public SiteStreams(final Environment env, final SiteOptions options, final List<Peer> peers) throws IOException {
+    public SiteStreams(final Environment env, final SiteOptions given, final List<Peer> peers) throws IOException {
         this.env = env;
-        this.options = options;
+        final SideBySide steps = new SideBySide(given.log());
+ options = given.withLog(steps::log);
         resumeNs = env.clock().nanoTime();
         source = new Source(env, this, options.log());
-        site = new SiteContext(env, options, source);
+        site = new SiteContext(env, options, source, steps);
         streams = new StreamTable(site);
         links = site.links;
         arbitration = options.arbitration() == null ? null : new Arbitration(site, streams, options.arbitration());
@@ -96,8 +97,8 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
             }
             streams.list();
             for (final SiteStream stream : streams.all()) {
-                stream.openAtStart();
-            }
+                stream.openAtStart(); }
+ steps.run();
         } catch (final IOException | RuntimeException e) {
             close();
             throw e;
@@ -164,14 +165,12 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
             decidedNs = nowNs;
             undecided = 0;
         }
-        for (long stepNs = nowNs; undecided < streams.all().size(); ) {
+        for (long stepNs = nowNs; undecided < streams.all().size() && stepNs - nowNs < SLICE_NS && !site.steps.isFull(); ) {
             streams.all().get(undecided++).decide(stepNs);
             stepNs = env.clock().nanoTime();
-            if (stepNs - nowNs >= SLICE_NS) {
-                return work + 1;
-            }
         }
-        return version() == before ? work : work + 1;
+        site.steps.run();
+        return version() == before && undecided >= streams.all().size() ? work : work + 1;
     }
 
     /**
@@ -312,7 +311,7 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
     /** Ends the connections to the peers, and releases the journals. Close the connections from the peers first. */
     @Override
     public void close() {
-        CloseHelper.closeAll(ownership, probe);
+        CloseHelper.closeAll(ownership, probe, site.steps);
         streams.close();
         links.forEach(link -> link.sink().close());
         source.close();

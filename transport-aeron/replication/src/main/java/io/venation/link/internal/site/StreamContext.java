@@ -102,6 +102,9 @@ abstract class StreamContext {
         }
     }
 
+    /** Ends this decision with a durable step, which runs {@link SideBySide} with those of other streams. The second step continues the decision. */
+    abstract void defer(Step step, Step then);
+
     /** Asks all peers for a new report. */
     final void ask() {
         question = UUID.randomUUID().getLeastSignificantBits();

@@ -1,5 +1,7 @@
 package io.venation.link.internal.wire;
 
+import io.venation.journal.internal.LazyMemory;
+
 import io.venation.frame.internal.OffHeap;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
@@ -46,8 +48,7 @@ public final class RepairExchange implements AutoCloseable {
     private final Consumer<String> log;
     private final byte[] part = new byte[PART_LENGTH];
     private final byte[] chainHead = new byte[ReceiptLayout.DIGEST_LENGTH];
-    private final Arena arena = Arena.ofShared();
-    private final long frame = arena.allocate(SealedFrameLayout.LENGTH, 64).address();
+    private final LazyMemory frame = new LazyMemory(SealedFrameLayout.LENGTH);
 
     /** The frame that the other end has requested, or {@link JournalControl#NOT_DAMAGED}. */
     private long wanted = JournalControl.NOT_DAMAGED;
@@ -126,7 +127,7 @@ public final class RepairExchange implements AutoCloseable {
         if (length == 0) {
             logOnce(sequence, "is damaged or missing, also at " + lane.channel().peer());
         } else {
-            OffHeap.put(frame + partOffset, ControlText.bytes(length, PART_LENGTH, message::getContent), 0, length);
+            OffHeap.put(frame.address() + partOffset, ControlText.bytes(length, PART_LENGTH, message::getContent), 0, length);
             if (partOffset == 0) {
                 return;
             }
@@ -135,7 +136,7 @@ public final class RepairExchange implements AutoCloseable {
         answered = sequence;
         message.getChainHead(chainHead, 0, chainHead.length);
         try {
-            onResult(repair.onFrame(sequence, length == 0 ? 0 : frame, Digest.read(chainHead, 0)));
+            onResult(repair.onFrame(sequence, length == 0 ? 0 : frame.address(), Digest.read(chainHead, 0)));
         } catch (final IOException e) {
             if (!SystemError.isDiskFull(e)) {
                 throw e;
@@ -300,6 +301,6 @@ public final class RepairExchange implements AutoCloseable {
     @Override
     public void close() {
         repair.close();
-        arena.close();
+        frame.free();
     }
 }

@@ -59,8 +59,8 @@ final class Holdings {
     /** Until this time, a running writer may not have repaired the control file. */
     long hiddenUntilMs;
 
-    /** A write into zeroed space leaves the length as it is. */
-    private record Scan(long length, long forceCount) {}
+    /** The messages in one version of a segment. */
+    private record Scan(Object version, BitSet ids) {}
 
     private final Host host;
     private final LinkWorld world;
@@ -98,13 +98,8 @@ final class Holdings {
     /** Reads the durable content of the segments that have changed. */
     void scan() {
         for (final String file : host.disk.files(Host.DIRECTORY)) {
-            if ((isSegment(file) || isPending(file))
-                    && !new Scan(host.disk.length(file), host.disk.forceCount(file)).equals(scanned.get(file))) {
-                final byte[] content = host.disk.readDurable(file);
-                if (content != null) {
-                    messages.find(content, present);
-                    scanned.put(file, new Scan(content.length, host.disk.forceCount(file)));
-                }
+            if (isSegment(file) || isPending(file)) {
+                scan(file);
             } else {
                 noteRestart(file);
             }
@@ -112,9 +107,24 @@ final class Holdings {
         everDurable.or(present);
     }
 
+    private void scan(final String file) {
+        final Object version = host.disk.durableVersion(file);
+        if (version == null) {
+            return;
+        }
+        if (!scanned.containsKey(file) || !scanned.get(file).version().equals(version)) {
+            scanned.put(file, new Scan(version, new BitSet()));
+            messages.find(host.disk.readDurable(file), scanned.get(file).ids());
+        }
+        present.or(scanned.get(file).ids());
+    }
+
     /** The journal that a restart saves ends at the first frame that the site leaves out. */
     private void noteRestart(final String file) {
-        final Matcher name = RESTART_STATE.matcher(file);
+        if (!file.endsWith("/state-0")) {
+ return;
+}
+ final Matcher name = RESTART_STATE.matcher(file);
         final SiteState saved =
                 name.matches() && !gaps.contains(name.group(1)) ? StoredState.decode(host.disk.read(file)) : null;
         if (saved != null) {
@@ -123,9 +133,9 @@ final class Holdings {
         }
     }
 
-    /** Reads all segments, because frames can have been replaced. */
+    /** Also drops the messages that are no longer present. */
     void rescan() {
-        scanned.clear();
+        
         present.clear();
         scan();
     }

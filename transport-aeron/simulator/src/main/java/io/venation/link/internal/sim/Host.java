@@ -94,7 +94,8 @@ final class Host {
         key = world.plan.nextLong(1, Long.MAX_VALUE);
         restarts = world.isOperated && world.plans(40);
         disk = new SimulatedDisk(world.random.split(), this::timeMs);
-        holdings = new Holdings(this, world);
+        disk.hashKeysWith(Long.hashCode(key));
+ holdings = new Holdings(this, world);
         disk.beforeDeletion(file -> world.audit.onDeletion(this, file));
         disk.beforeMapping(fileKey -> signals.add(ControlSignal.of(fileKey)));
         observer = disk.mount();

@@ -130,7 +130,8 @@ final class SiteAudit {
         if (host.holdings.isTwin()) { // the copies can get further frames from the real original meanwhile
             return;
         }
-        for (final MemoryChannel channel : service.channels) {
+        host.holdings.rescan();
+ for (final MemoryChannel channel : service.channels) {
             final Holdings other = channel.peerHost.holdings;
             other.rescan(); // it can just have rewound
             if (channel.hasReport()
@@ -141,7 +142,8 @@ final class SiteAudit {
                     && !other.isDamaged
                     && !hasTwinMessage(channel.peerHost)
                     && other.state.role().isCopy()
-                    && other.frameEnd() > end) {
+                    && other.frameEnd() > end // that can be too high
+ && !host.holdings.present.get(other.present.length() - 1)) {
                 world.fail(host + " invites clients at frame " + end + ", but " + channel.peerHost
                         + " has further frames");
             }

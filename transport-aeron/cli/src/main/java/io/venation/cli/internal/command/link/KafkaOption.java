@@ -1,5 +1,6 @@
 package io.venation.cli.internal.command.link;
 
+import io.venation.store.internal.HostName;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.NetworkOption;
 import io.venation.cli.internal.option.OptionRules;
@@ -123,7 +124,7 @@ final class KafkaOption {
                 !(acknowledgement instanceof Acknowledgement.Written),
                 "--acknowledge=written: must be durable, in-sync or replicated=K with " + NAME);
         final HostPort named = advertised == null && host.isAnyLocalAddress()
-                ? new HostPort(SitePlan.hostName(), address.port(), null)
+                ? new HostPort(HostName.get(), address.port(), null)
                 : Objects.requireNonNullElse(advertised, address);
         final Acknowledgement level = Objects.requireNonNullElse(
                 acknowledgement, site.peers.isEmpty() ? Acknowledgement.DEFAULT : Acknowledgement.IN_SYNC);

@@ -1,5 +1,7 @@
 package io.venation.link.internal.sim.disk;
 
+import java.util.HashSet;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -24,7 +26,7 @@ record DiskAttributes(
 
         @Override
         public int hashCode() {
-            return Long.hashCode(node.number);
+            return Long.hashCode(node.number) * 31 + node.diskHash;
         }
 
         @Override
@@ -34,18 +36,20 @@ record DiskAttributes(
     }
 
     static DiskAttributes of(final Node node) {
-        final Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
-        permissions.addAll(node.permissions);
         return new DiskAttributes(
                 new Key(node),
                 node instanceof Directory,
                 sizeOf(node),
-                FileTime.fromMillis(node.modifiedMs),
-                permissions);
+                FileTime.fromMillis(node.modifiedMs), node.permissions);
     }
 
     static long sizeOf(final Node node) {
         return node instanceof final RegularFile file ? file.length() : Pages.PAGE_LENGTH;
+    }
+
+    @Override
+    public Set<PosixFilePermission> permissions() {
+        return new HashSet<>(permissions);
     }
 
     /** Returns {@code st_mode}. */

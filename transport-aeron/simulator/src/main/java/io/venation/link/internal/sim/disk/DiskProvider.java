@@ -43,6 +43,20 @@ final class DiskProvider extends FileSystemProvider {
 
     private final Mount mount;
 
+    /** Has no stack trace, because the processes look for missing files all the time. */
+    private static final class Missing extends NoSuchFileException {
+        private static final long serialVersionUID = 1;
+
+        Missing(final Path path) {
+            super(path.toString());
+        }
+
+        @Override
+        public synchronized Throwable fillInStackTrace() {
+            return this;
+        }
+    }
+
     DiskProvider(final Mount mount) {
         this.mount = mount;
     }
@@ -56,9 +70,7 @@ final class DiskProvider extends FileSystemProvider {
         final Node node = mount.disk.find(names(path));
         if (node == null) {
             entry(path); // throws if a parent is a regular file
-            throw new NoSuchFileException(path.toString());
-        }
-        return node;
+            throw new Missing(path); } return node;
     }
 
     private Directory.Entry entry(final Path path) throws IOException {

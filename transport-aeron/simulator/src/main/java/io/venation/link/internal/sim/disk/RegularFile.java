@@ -22,8 +22,8 @@ final class RegularFile extends Node {
     private final BitSet dirty = new BitSet();
     private Mapping mapping;
     private boolean wasMapped;
-    /** How often the durable content can have changed, apart from damage. */
-    long forceCount;
+    /** Rises whenever {@link #readDurable} can return other bytes. */
+ long version;
 
     RegularFile(final long number) {
         super(number);
@@ -65,7 +65,8 @@ final class RegularFile extends Node {
         if (offset > cached.length) {
             resize(offset);
         }
-        cached.write(offset, source, durable);
+        version += cached.length < durable.length ? 1 : 0;
+ cached.write(offset, source, durable);
         final MemorySegment mapped = mapped(offset, source.byteSize());
         mapped.copyFrom(source.asSlice(0, mapped.byteSize()));
     }
@@ -75,7 +76,8 @@ final class RegularFile extends Node {
             dirty.set(Pages.index(length), Pages.count(cached.length));
         }
         mapped(Math.min(length, cached.length), Long.MAX_VALUE).fill((byte) 0);
-        cached.resize(length);
+        version += Math.min(length, cached.length) < durable.length ? 1 : 0;
+ cached.resize(length);
     }
 
     /** Changes both versions. Bytes in an appended range that is not durable get lost with that range. */
@@ -83,11 +85,12 @@ final class RegularFile extends Node {
         final long count = offset + source.byteSize() > cached.length
                 ? source.byteSize()
                 : Math.clamp(durable.length - offset, 0, source.byteSize());
-        writeCache(offset, source);
-        durable.write(offset, source.asSlice(0, count), cached);
+        version++;
+ writeCache(offset, source); durable.write(offset, source.asSlice(0, count), cached);
     }
 
     void damageLength(final long length) {
+ version++;
         durable.resize(length > cached.length ? length : Math.min(length, durable.length));
         resize(length);
     }
@@ -95,7 +98,7 @@ final class RegularFile extends Node {
     @Override
     void force() {
         collect();
-        forceCount++;
+        version++;
         durable.resize(cached.length);
         dirty.stream().forEach(index -> durable.share(index, cached));
         dirty.clear();
@@ -114,7 +117,7 @@ final class RegularFile extends Node {
         if (dirty.isEmpty() && cached.length == durable.length) {
             return;
         }
-        forceCount++;
+        version++;
         final long length = switch (random.nextInt(3)) {
             case 0 -> durable.length;
             case 1 -> cached.length;
@@ -142,7 +145,8 @@ final class RegularFile extends Node {
     /** Also leaves the memory of the mapping to the killed mounts. */
     @Override
     void revert() {
-        cached.shareAll(durable);
+        version++;
+ cached.shareAll(durable);
         dirty.clear();
         unburied.clear();
         mapping = null;

@@ -57,7 +57,13 @@ public final class SimulatedDisk implements AutoCloseable {
         this.random = random;
         this.clock = clock;
         root.permissions = DIRECTORY_MODE;
+ 
         nodes.add(root);
+    }
+
+    /** Gives the keys of later files a hash that differs from those on other disks. */
+    public void hashKeysWith(final int diskHash) {
+        root.diskHash = diskHash;
     }
 
     /** Returns the view of a new process. */
@@ -147,9 +153,9 @@ public final class SimulatedDisk implements AutoCloseable {
         return file(file).length();
     }
 
-    /** Returns how often the file was forced, wholly or in part. */
-    public long forceCount(final String file) {
-        return file(file).forceCount;
+    /** Returns a value that changes whenever {@link #readDurable} can return other bytes. It is null if that method returns null. */
+    public Object durableVersion(final String file) {
+        return durableNode(file) instanceof RegularFile regular ? List.of(regular.number, regular.version) : null;
     }
 
     /** Returns the content that a process would read. */
@@ -166,11 +172,15 @@ public final class SimulatedDisk implements AutoCloseable {
      * @return null if a loss of power can remove the name.
      */
     public byte[] readDurable(final String file) {
+ return durableNode(file) instanceof RegularFile regular ? regular.readDurable() : null;
+}
+
+private Node durableNode(final String file) {
         Node node = root;
         for (final String name : names(file)) {
             node = node instanceof final Directory directory ? directory.certain(name) : null;
         }
-        return node instanceof final RegularFile regular ? regular.readDurable() : null;
+        return node;
     }
 
     public void overwrite(final String file, final long offset, final byte[] bytes) {
@@ -245,6 +255,7 @@ public final class SimulatedDisk implements AutoCloseable {
         final Node node = isDirectory ? new Directory(nodes.size()) : new RegularFile(nodes.size());
         node.permissions = isDirectory ? DIRECTORY_MODE : FILE_MODE;
         node.modifiedMs = clock.time();
+ node.diskHash = root.diskHash;
         nodes.add(node);
         change(null, entry, node);
         return node;

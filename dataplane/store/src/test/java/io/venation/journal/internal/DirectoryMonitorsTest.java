@@ -9,14 +9,14 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class DiskMonitorsTest {
+class DirectoryMonitorsTest {
     @Test
-    void shouldHaveOneMonitorForAllPathsOfADirectoryAndAnotherForAnotherDisk(@TempDir final Path folder)
+    void shouldHaveOneMonitorForAllPathsOfADirectoryAndAnotherForItsNeighbour(@TempDir final Path folder)
             throws IOException {
-        final DiskMonitors monitors = new DiskMonitors();
-        final Object monitor = monitors.of(folder.resolve("not yet/there"));
+        final DirectoryMonitors monitors = new DirectoryMonitors();
+        final Object monitor = monitors.of(folder.resolve("."));
         assertSame(monitor, monitors.of(folder));
         assertSame(monitor, monitors.of(Files.createSymbolicLink(folder.resolve("link"), folder)));
-        assertNotSame(monitor, monitors.of(Path.of("/dev")));
+        assertNotSame(monitor, monitors.of(Files.createDirectory(folder.resolve("other"))));
     }
 }

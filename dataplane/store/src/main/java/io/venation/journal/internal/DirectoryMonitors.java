@@ -1,0 +1,41 @@
+package io.venation.journal.internal;
+
+import io.venation.store.internal.StoreFiles;
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.WeakHashMap;
+
+/**
+ * Has one monitor for each directory. All paths of a directory get the same one, and a thread that waits for the disk blocks no thread that
+ * works on another journal. Any thread.
+ */
+public final class DirectoryMonitors {
+    private final Map<Monitor, WeakReference<Monitor>> monitors = new WeakHashMap<>();
+
+    /** The key is null if the directory is missing. */
+    private record Monitor(Object fileKey) {}
+
+    public Object of(final Path directory) throws IOException {
+        final Monitor fresh = new Monitor(keyOf(directory));
+        synchronized (monitors) {
+            final WeakReference<Monitor> entry = monitors.get(fresh);
+            final Monitor known = entry == null ? null : entry.get();
+            if (known == null) {
+                monitors.put(fresh, new WeakReference<>(fresh));
+            }
+            return Objects.requireNonNullElse(known, fresh);
+        }
+    }
+
+    private static Object keyOf(final Path directory) throws IOException {
+        try {
+            return StoreFiles.fileKey(directory);
+        } catch (final NoSuchFileException _) {
+            return null;
+        }
+    }
+}
