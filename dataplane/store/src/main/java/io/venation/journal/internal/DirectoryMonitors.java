@@ -14,21 +14,13 @@ import java.util.WeakHashMap;
  * works on another journal. Any thread.
  */
 public final class DirectoryMonitors {
-    private final Map<Monitor, WeakReference<Monitor>> monitors = new WeakHashMap<>();
+    private final WeakTable<Monitor> monitors = new WeakTable<>(Monitor::new);
 
     /** The key is null if the directory is missing. */
     private record Monitor(Object fileKey) {}
 
     public Object of(final Path directory) throws IOException {
-        final Monitor fresh = new Monitor(keyOf(directory));
-        synchronized (monitors) {
-            final WeakReference<Monitor> entry = monitors.get(fresh);
-            final Monitor known = entry == null ? null : entry.get();
-            if (known == null) {
-                monitors.put(fresh, new WeakReference<>(fresh));
-            }
-            return Objects.requireNonNullElse(known, fresh);
-        }
+        return monitors.of(keyOf(directory));
     }
 
     private static Object keyOf(final Path directory) throws IOException {

@@ -1,5 +1,7 @@
 package io.venation.journal.internal.control;
 
+import java.util.concurrent.atomic.AtomicReference;
+
 import io.venation.internal.SystemLock;
 import io.venation.internal.codec.journal.JournalControlEncoder;
 import io.venation.internal.codec.journal.PeerEntryEncoder;
@@ -100,7 +102,11 @@ public final class ControlMap implements AutoCloseable {
     public final ControlPosition written;
     public final ControlPosition durable;
     public final ControlSignal signal;
-    private final Arena arena = Arena.ofShared();
+    /** Null if the memory belongs only to this object. */
+    private final SharedMapping mapping;
+
+    private volatile boolean isClosed;
+
     private final Path directory;
 
     /** Null if the memory belongs only to this object. */
@@ -111,15 +117,16 @@ public final class ControlMap implements AutoCloseable {
         this.directory = directory;
         if (channel != null && channel.size() >= LENGTH) {
             fileKey = StoreFiles.fileKey(directory.resolve(NAME));
-            memory = channel.map(
-                    isWritable ? FileChannel.MapMode.READ_WRITE : FileChannel.MapMode.READ_ONLY, 0, LENGTH, arena);
+            mapping = SharedMapping.of(directory, fileKey, isWritable);
+            memory = mapping.acquire(channel, isWritable ? FileChannel.MapMode.READ_WRITE : FileChannel.MapMode.READ_ONLY, LENGTH);
         } else {
             final ByteBuffer rest = ByteBuffer.allocate(TIMES_OFFSET);
             if (channel != null) {
                 StoreFiles.read(channel, rest, 0);
             }
             fileKey = null;
-            memory = arena.allocate(LENGTH, Long.BYTES)
+ mapping = null;
+            memory = Arena.ofAuto().allocate(LENGTH, Long.BYTES)
                     .copyFrom(MemorySegment.ofArray(rest.array()))
                     .asReadOnly();
         }
@@ -321,7 +328,11 @@ public final class ControlMap implements AutoCloseable {
         }
     }
 
+    /** Throws an {@link IllegalStateException} after the close, also while other objects keep the file mapped. */
     public long get(final long offset) {
+        if (isClosed) {
+            throw new IllegalStateException(directory + ": the journal is closed");
+        }
         return (long) LONG.getAcquire(memory, offset);
     }
 
@@ -360,11 +371,11 @@ public final class ControlMap implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        synchronized (arena) {
-            if (arena.scope().isAlive()) {
-                arena.close();
-            }
+    public synchronized void close() {
+        final boolean wasOpen = !isClosed;
+        isClosed = true;
+        if (wasOpen && mapping != null) {
+            mapping.release();
         }
     }
 }

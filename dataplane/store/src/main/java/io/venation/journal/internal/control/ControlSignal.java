@@ -1,5 +1,7 @@
 package io.venation.journal.internal.control;
 
+import io.venation.journal.internal.WeakTable;
+
 import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -26,10 +28,11 @@ public final class ControlSignal {
         void onChange(Change change);
     }
 
-    private static final Map<Object, WeakReference<ControlSignal>> BY_FILE = new WeakHashMap<>();
+    private static final WeakTable<ControlSignal> BY_FILE = new WeakTable<>(ControlSignal::new);
 
     /** Keeps the entry of this object in the map. */
-    private final Object fileKey;
+    @SuppressWarnings("UnusedVariable")
+ private final Object fileKey;
 
     private volatile Listener[] listeners = {};
 
@@ -39,13 +42,7 @@ public final class ControlSignal {
 
     /** Returns the same object for a file, as long as it is reachable. */
     public static ControlSignal of(final Object fileKey) {
-        synchronized (BY_FILE) {
-            final WeakReference<ControlSignal> entry = BY_FILE.remove(fileKey);
-            final ControlSignal known = entry == null ? null : entry.get();
-            final ControlSignal signal = known == null ? new ControlSignal(fileKey) : known;
-            BY_FILE.put(signal.fileKey, new WeakReference<>(signal));
-            return signal;
-        }
+        return BY_FILE.of(fileKey);
     }
 
     public synchronized void add(final Listener listener) {

@@ -372,7 +372,7 @@ final class SinkLane extends Lane {
                         reply.segmentFrames(),
                         reply.next(),
                         reply.chainHead()),
-                reply.lineage().drill());
+                reply.lineage());
         openRepair();
     }
 

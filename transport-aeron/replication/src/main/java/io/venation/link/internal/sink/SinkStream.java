@@ -149,12 +149,15 @@ public final class SinkStream implements AutoCloseable {
         }
     }
 
-    void create(final SegmentHeader header, final UUID drill) throws IOException {
+    void create(final SegmentHeader header, final Lineage ofSource) throws IOException {
         if (requiresDirectory && !Files.isDirectory(directory)) {
             throw new StoreException(directory, "was deleted");
         }
         final SiteState state = new SiteState(header, true);
-        state.lineage = new Lineage(state.lineage.epochs(), drill);
+        if (ofSource.drill() != null) { // a drill is another stream from its first write on
+            state.lineage = new Lineage(state.lineage.epochs(), ofSource.drill());
+            state.enter(ofSource, false, null);
+        }
         state.members = hasArbiter ? Members.NONE : null;
         use(FrameJournal.create(directory, state, env.newKernels(), env.epochClock()));
         peers.own.establish(() -> newId);

@@ -1,5 +1,7 @@
 package io.venation.link.internal.site;
 
+import java.util.stream.Stream;
+
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.arbiter.ArbiterRecord;
@@ -40,6 +42,9 @@ final class RecordCheck {
             return "it lacks the record that another site has seen. Give all sites the same --arbiter."
                     + " If etcd has lost the record, start all sites, so that the original writes it again";
         }
+        if (record.isEmpty() && streams.get(StreamList.NAME).seat() instanceof final GroupSeat seat && rivals(seat).findAny().isPresent()) {
+            return "it has no record, and the sites have different lists of the streams. Choose the original: venation link promote --force PARENT";
+        }
         if (record.former() != null) {
             return "its record is from an earlier release. Upgrade and start the original, which converts it."
                     + " If the record belongs to another link, choose another path in --arbiter";
@@ -60,6 +65,9 @@ final class RecordCheck {
 
     /** Returns why this site must copy its list again. A site outside the set loses nothing by that, and no earlier row has its new tag. */
     Optional<String> flawOfList(final GroupSeat seat, final ArbiterRecord record) {
+        if (record != null && record.isEmpty() && !seat.isFormed() && rivals(seat).anyMatch(rival -> outranks(rival, seat))) {
+            return Optional.of("another site has begun one too");
+        }
         if (record == null || record.row() == null || seat.isMember() || seat.succeeds()) {
             return Optional.empty();
         }
@@ -72,7 +80,7 @@ final class RecordCheck {
                 continue;
             }
             if (!other.streamId().equals(seat.streamId())) {
-                return Optional.of("the arbiter has recorded another one").filter(_ -> !seat.isFormed());
+                return Optional.of("the arbiter has recorded another one");
             }
             final long fork = seat.control.state().lineage.fork(other.lineage(), StreamEpoch::sequence);
             final long first = Math.max(other.first(), seat.control.first());
@@ -84,6 +92,24 @@ final class RecordCheck {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the reports of the peers that have another list. Two sites can begin one if the arbiter loses its record meanwhile. */
+    Stream<Report> rivals(final GroupSeat seat) {
+        return site.links.stream()
+                .filter(link -> site.env.trust().mayPromote(link.peer(), StreamList.NAME))
+                .map(seat.stream::reportOf)
+                .filter(report -> report != null
+                        && report.journal() != null
+                        && report.inquiry().arbiter() == site.group.mark()
+                        && !report.journal().streamId().equals(seat.streamId()));
+    }
+
+    private boolean outranks(final Report rival, final GroupSeat seat) {
+        final boolean yields = seat.leads()
+                ? rival.site().compareTo(site.options.name()) < 0
+                : seat.originalSilentNs(seat.epochId(), _ -> Long.MAX_VALUE, site.env.clock().nanoTime()) >= patienceNs;
+        return rival.inquiry().generation() > 0 || (rival.journal().isOriginal() && yields);
     }
 
     private boolean isNowhere(final String name, final UUID streamId) {

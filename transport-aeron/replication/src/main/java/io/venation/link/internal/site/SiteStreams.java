@@ -24,7 +24,10 @@ import org.agrona.CloseHelper;
 /** Serves the journals of a site, keeps a connection to each peer, and lets each stream take its role. One thread. */
 public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable {
     private static final long DECISION_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** The time between two rounds of decisions during a switchover. */
+    /** A round looks at the state of each stream, so a site with many streams adds this time for each. Reports and commands begin a round at once. */
+ private static final long STREAM_NS = TimeUnit.MICROSECONDS.toNanos(500);
+
+ /** The time between two rounds of decisions during a switchover. */
     private static final long HURRIED_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /** After this time, the connections get a turn. The decisions of many streams can wait for the disk for seconds. */
@@ -160,7 +163,7 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
         }
         final long before = version();
         if (isBetweenRounds
-                && (site.takeNews() || nowNs - decidedNs >= (site.isHurried() ? HURRIED_NS : DECISION_NS))) {
+                && (site.takeNews() || nowNs - decidedNs >= (site.isHurried() ? HURRIED_NS : DECISION_NS + STREAM_NS * streams.all().size()))) {
             site.onRound();
             decidedNs = nowNs;
             undecided = 0;

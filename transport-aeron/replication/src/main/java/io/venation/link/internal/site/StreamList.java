@@ -1,5 +1,7 @@
 package io.venation.link.internal.site;
 
+import java.util.HashMap;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.hashing.FrameKernels;
@@ -43,7 +45,9 @@ public final class StreamList implements AutoCloseable {
     private final Map<String, Long> names = new TreeMap<>();
     private final SequencedMap<UUID, Long> deleted = new LinkedHashMap<>();
 
-    private long changedEnd;
+    private final Map<String, Long> deletedNames = new HashMap<>();
+
+ private long changedEnd;
     private long committedEnd;
 
     /** The frames of the last summary. */
@@ -92,6 +96,7 @@ public final class StreamList implements AutoCloseable {
             names.clear();
             listings.clear();
             deleted.clear();
+ deletedNames.clear();
             changedEnd = committedEnd = summaryFirst = summaryEnd = 0;
         }
         for (final long end = control.durable(); cursor.next() < end; cursor.advance()) {
@@ -124,6 +129,7 @@ public final class StreamList implements AutoCloseable {
 
                 if (!listings.containsKey(name) || listings.get(name).streamId().equals(streamId)) {
                     omit(name);
+                    deletedNames.put(name, cursor.next());
                 }
             }
             case ListEntry.Update(String name, Listing listing) -> {
@@ -134,7 +140,8 @@ public final class StreamList implements AutoCloseable {
             case ListEntry.Round(String name, UUID epochId, long end) ->
                 listings.computeIfPresent(name, (_, listing) -> listing.reaching(epochId, end));
             case ListEntry.Summary(long first) -> {
-                summaryFirst = first;
+                deletedNames.values().removeIf(frame -> frame < summaryFirst);
+ summaryFirst = first;
                 summaryEnd = cursor.next() + 1;
             }
         }
@@ -197,6 +204,11 @@ public final class StreamList implements AutoCloseable {
     /** Returns whether the deletion of a stream is committed. */
     boolean isDeleted(final UUID streamId) {
         return deleted.getOrDefault(streamId, Long.MAX_VALUE) < committedEnd;
+    }
+
+    /** Returns whether a committed deletion has named a stream, and the list has none of that name now. */
+    boolean isDeletedName(final String name) {
+        return deletedNames.getOrDefault(name, Long.MAX_VALUE) < committedEnd && !names.containsKey(name);
     }
 
     boolean hasDeletion(final UUID streamId) {

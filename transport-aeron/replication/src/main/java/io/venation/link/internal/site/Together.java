@@ -287,13 +287,19 @@ class Together implements Ownership {
                         && !list.names().contains(name)
                         && isPartner(report)
                         && !isDeleted(report.journal().streamId())
-                        && JournalSearch.isStreamName(name)
+                        && !(report.journal().durable() == 0 && hasDeletedName(name))
+ && JournalSearch.isStreamName(name)
                         && site.env.trust().mayPromote(exchange.peer(), name)) {
                     names.add(name);
                 }
             });
         }
         return names;
+    }
+
+    /** Returns whether an empty stream of this name, which a former owner has created, must not come back. */
+    boolean hasDeletedName(final String name) {
+        return false;
     }
 
     /** A site without {@code --together} keeps its streams. */

@@ -222,6 +222,10 @@ final class Operator {
         } else {
             remedyCopies();
         }
+        if (original.advice.removeIf(line -> line.contains("promote --force PARENT")) && remedyCount > 1) {
+            original.stop(WriterProgram.class);
+            promote(original, true);
+        }
         // last, because a new directory ends the commands of its site
         keeper.ifPresent(host -> world.secondStream.promote(host, true));
     }
