@@ -89,11 +89,19 @@ public final class Deletion {
         if (state == null || state.members == null || state.isDeleted()) {
             return false;
         }
-        if (!state.role().leads() && state.members.generation() > 0) {
+        if (!state.role().leads() && (state.members.generation() > 0 || (list != null && hasListing(list, state)))) {
             throw new StoreException(
                     directory, "has an arbiter, so delete it at its original. The other sites then follow");
         }
         return state.role().leads();
+    }
+
+    /** The list can count on a copy before that has learned of it. */
+    private boolean hasListing(final Path list, final SiteState state) throws IOException {
+        try (StreamList entries = new StreamList(list, Kernels.select())) {
+            entries.update();
+            return entries.listings().values().stream().anyMatch(listing -> listing.streamId().equals(state.streamId()));
+        }
     }
 
     private boolean isListed(final Path list, final SiteState state) throws IOException {
