@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Alert;
+import io.venation.link.MessageProof;
 import io.venation.link.internal.request.Answer;
 import io.venation.link.internal.request.Request;
 import io.venation.link.internal.site.Caller;
@@ -17,6 +19,7 @@ import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +33,17 @@ final class DrillTest extends Sites {
     private Answer.Promoted drill(final String site) throws IOException, InterruptedException {
         try (Promotion promotion = new Promotion(directory(site, "orders"), new Request.Drill(), Caller.SYSTEM)) {
             return promotion.await(PATIENCE);
+        }
+    }
+
+    /** Returns null until the site has signed the message. */
+    private UUID provenStream(final String site, final long number) {
+        try {
+            return MessageProof.check(
+                            MessageProof.make(directory(site, "orders"), number, Kernels.select()), Kernels.select())
+                    .streamId();
+        } catch (final IOException _) {
+            return null;
         }
     }
 
@@ -61,6 +75,7 @@ final class DrillTest extends Sites {
             assertNotEquals(real.state().streamId(), drill.state().streamId());
             Turns.until(() -> real.peer("b").alert() == Alert.DRILL);
             assertTrue(real.state().isWritable());
+            Turns.until(() -> drill.state().streamId().equals(provenStream("b", 1)));
         }
     }
 

@@ -2,12 +2,8 @@ package io.venation.journal.internal;
 
 import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
-import java.lang.ref.WeakReference;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.Objects;
-import java.util.WeakHashMap;
 
 /**
  * Has one monitor for each directory. All paths of a directory get the same one, and a thread that waits for the disk blocks no thread that

@@ -354,10 +354,12 @@ public final class PeerStatus {
     /** Returns the disagreement with this peer, or null. */
     public Alert alert() {
         final long code = get(PeerEntryEncoder.alertEncodingOffset());
-        return code == 0 ? null : Stream.of(Alert.values())
-                .filter(alert -> alert.code == code)
-                .findAny()
-                .orElse(null);
+        return code == 0
+                ? null
+                : Stream.of(Alert.values())
+                        .filter(alert -> alert.code == code)
+                        .findAny()
+                        .orElse(null);
     }
 
     /** Sets the disagreement with this peer, or removes it with null. */

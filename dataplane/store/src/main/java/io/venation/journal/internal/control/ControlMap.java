@@ -1,7 +1,5 @@
 package io.venation.journal.internal.control;
 
-import java.util.concurrent.atomic.AtomicReference;
-
 import io.venation.internal.SystemLock;
 import io.venation.internal.codec.journal.JournalControlEncoder;
 import io.venation.internal.codec.journal.PeerEntryEncoder;
@@ -118,15 +116,17 @@ public final class ControlMap implements AutoCloseable {
         if (channel != null && channel.size() >= LENGTH) {
             fileKey = StoreFiles.fileKey(directory.resolve(NAME));
             mapping = SharedMapping.of(directory, fileKey, isWritable);
-            memory = mapping.acquire(channel, isWritable ? FileChannel.MapMode.READ_WRITE : FileChannel.MapMode.READ_ONLY, LENGTH);
+            memory = mapping.acquire(
+                    channel, isWritable ? FileChannel.MapMode.READ_WRITE : FileChannel.MapMode.READ_ONLY, LENGTH);
         } else {
             final ByteBuffer rest = ByteBuffer.allocate(TIMES_OFFSET);
             if (channel != null) {
                 StoreFiles.read(channel, rest, 0);
             }
             fileKey = null;
- mapping = null;
-            memory = Arena.ofAuto().allocate(LENGTH, Long.BYTES)
+            mapping = null;
+            memory = Arena.ofAuto()
+                    .allocate(LENGTH, Long.BYTES)
                     .copyFrom(MemorySegment.ofArray(rest.array()))
                     .asReadOnly();
         }

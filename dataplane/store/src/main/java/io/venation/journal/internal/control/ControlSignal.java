@@ -1,10 +1,6 @@
 package io.venation.journal.internal.control;
 
 import io.venation.journal.internal.WeakTable;
-
-import java.lang.ref.WeakReference;
-import java.util.Map;
-import java.util.WeakHashMap;
 import org.agrona.collections.ArrayUtil;
 
 /**
@@ -32,7 +28,7 @@ public final class ControlSignal {
 
     /** Keeps the entry of this object in the map. */
     @SuppressWarnings("UnusedVariable")
- private final Object fileKey;
+    private final Object fileKey;
 
     private volatile Listener[] listeners = {};
 

@@ -29,7 +29,8 @@ final class SharedMapping {
     }
 
     /** Returns the memory, which is valid until the matching {@link #release}. */
-    synchronized MemorySegment acquire(final FileChannel channel, final FileChannel.MapMode mode, final long length) throws IOException {
+    synchronized MemorySegment acquire(final FileChannel channel, final FileChannel.MapMode mode, final long length)
+            throws IOException {
         if (userCount == 0) {
             arena = Arena.ofShared();
             memory = channel.map(mode, 0, length, arena);

@@ -1,6 +1,5 @@
 package io.venation.link.internal.aeron;
 
-import io.venation.store.internal.HostName;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.PlaneContext;
 import io.venation.frame.internal.PrintableText;
@@ -13,10 +12,9 @@ import io.venation.security.KeyDirectory;
 import io.venation.security.internal.NodeAddress;
 import io.venation.session.SessionEndpoint;
 import io.venation.session.TcpFallback;
+import io.venation.store.internal.HostName;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -114,7 +112,6 @@ public final class SitePlan implements Cloneable {
             throw new AssertionError(e);
         }
     }
-
 
     /** Adds a peer. Its host is resolved for each connection, because addresses can change. */
     public void addPeer(final String text, final NodeAddress address, final int receivePort) {

@@ -4,7 +4,6 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.SiteRole;
 import io.venation.link.internal.Trust;
-import io.venation.link.internal.wire.FollowReply;
 import io.venation.link.internal.wire.Provenance;
 import io.venation.link.internal.wire.SiteFacts;
 import java.io.IOException;
@@ -103,11 +102,8 @@ public final class OwnSite {
         final boolean isNews = source.key() != Trust.NO_KEY
                 && (isOriginal || !best.original().epochId().equals(epochId));
         store(
-                facts.with(facts.provenance()
-                        .continuedBy(source.provenance(site, isOriginal), receivedEnd(), true)),
-                isNews
-                        ? new SiteFile.Original(epochId, source.name, source.key(), isOriginal)
-                        : best.original());
+                facts.with(facts.provenance().continuedBy(source.provenance(site, isOriginal), receivedEnd(), true)),
+                isNews ? new SiteFile.Original(epochId, source.name, source.key(), isOriginal) : best.original());
     }
 
     /** A new journal can begin at a later frame. It must not vouch for the chain head that its source has named there. */

@@ -1,9 +1,9 @@
 package io.venation.link.internal.sink;
 
+import io.venation.link.internal.Environment;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
-import io.venation.link.internal.Environment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,9 @@ final class Disks implements AutoCloseable {
     /** Returns 0 if the file system does not tell. */
     private static Object deviceOf(final Path directory) {
         try {
-            return directory.getFileSystem().equals(FileSystems.getDefault()) ? Files.getAttribute(directory, "unix:dev") : 0;
+            return directory.getFileSystem().equals(FileSystems.getDefault())
+                    ? Files.getAttribute(directory, "unix:dev")
+                    : 0;
         } catch (final IOException _) { // the next write reports it
             return 0;
         }

@@ -1,7 +1,5 @@
 package io.venation.link.internal.sink;
 
-import io.venation.journal.internal.LazyMemory;
-
 import io.venation.frame.internal.OffHeap;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
@@ -9,12 +7,12 @@ import io.venation.internal.codec.link.BatchDecoder;
 import io.venation.internal.codec.session.FailureCode;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalReader;
+import io.venation.journal.internal.LazyMemory;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
 import io.venation.session.SessionException;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import org.agrona.CloseHelper;
 
 /**
@@ -100,7 +98,7 @@ final class RepeatedInput implements AutoCloseable {
             throw new MissingOriginalException(sequence);
         }
         final long frame = memory.address();
- OffHeap.copy(earlier.address(), frame, SealedFrameLayout.LENGTH);
+        OffHeap.copy(earlier.address(), frame, SealedFrameLayout.LENGTH);
         OffHeap.putU64(frame + SealedFrameLayout.LINK_SEQUENCE_OFFSET, sequence);
         OffHeap.put(frame + SealedFrameLayout.RECEIPT_OFFSET, receipts[repeatIndex], 0, ReceiptLayout.LENGTH);
         if (verifier.verify(frame, SealedFrameLayout.LENGTH, 1, sequence, true) != 1) {

@@ -500,14 +500,17 @@ public final class SinkStream implements AutoCloseable {
     }
 
     /** Ends all work on the journal, and returns it, or null. */
- FrameJournal release() {
+    FrameJournal release() {
         if (disk != null) {
             pipeline.reset();
             forcer.finish();
             disk.signers.remove(signer);
             disks.leave(disk);
             reportEvents();
-            disk = null; } return journal; }
+            disk = null;
+        }
+        return journal;
+    }
 
     /** Forces the journal to disk, and releases it for other processes. */
     @Override

@@ -211,7 +211,10 @@ final class Arbitration extends Together {
     @Override
     public boolean isVoid(final String name) {
         final StreamSeat seat = listed.seatOf(name);
-        return seat != null && seat.isBlank() && (isForeign(name, seat.streamId()) || (!isOwner() && hasDeletedName(name))); }
+        return seat != null
+                && seat.isBlank()
+                && (isForeign(name, seat.streamId()) || (!isOwner() && hasDeletedName(name)));
+    }
 
     @Override
     boolean hasDeletedName(final String name) {
@@ -309,7 +312,12 @@ final class Arbitration extends Together {
             own.attempt(() -> lead(own, seat, isIdle, nowNs));
         }
         gather(
-                seat != null && seat.leads() && !seat.isRuled() && !seizes && !listed.any(StreamSeat::isAwaitingEpoch) && (seat.isRecorded() || check.rivals(seat).findAny().isEmpty()),
+                seat != null
+                        && seat.leads()
+                        && !seat.isRuled()
+                        && !seizes
+                        && !listed.any(StreamSeat::isAwaitingEpoch)
+                        && (seat.isRecorded() || check.rivals(seat).findAny().isEmpty()),
                 nowNs);
         hasFailingStream = listed.any(each -> each.leads() && each.isFailing());
     }
@@ -429,7 +437,8 @@ final class Arbitration extends Together {
             next = "it is not the recorded original";
         } else if (leads && listed.unserved(nowNs).isPresent()) {
             next = "it is not the recorded original of "
-                    + PrintableText.of(listed.unserved(nowNs).get()) + ". If no site is, run: venation link promote --force PARENT";
+                    + PrintableText.of(listed.unserved(nowNs).get())
+                    + ". If no site is, run: venation link promote --force PARENT";
         }
         next = next.isEmpty() ? "" : Report.Inquiry.OBSTACLE + next;
         if (!next.equals(fault)) {

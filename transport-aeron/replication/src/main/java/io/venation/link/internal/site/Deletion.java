@@ -100,7 +100,8 @@ public final class Deletion {
     private boolean hasListing(final Path list, final SiteState state) throws IOException {
         try (StreamList entries = new StreamList(list, Kernels.select())) {
             entries.update();
-            return entries.listings().values().stream().anyMatch(listing -> listing.streamId().equals(state.streamId()));
+            return entries.listings().values().stream()
+                    .anyMatch(listing -> listing.streamId().equals(state.streamId()));
         }
     }
 

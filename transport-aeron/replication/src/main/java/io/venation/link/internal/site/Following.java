@@ -1,24 +1,21 @@
 package io.venation.link.internal.site;
 
-import io.venation.journal.internal.ChainPosition;
-import io.venation.journal.internal.SiteRole;
-import io.venation.journal.internal.StreamEpoch;
-import io.venation.link.internal.peer.Peer;
-import org.agrona.CloseHelper;
-
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamEpoch;
+import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.replica.Event;
 import io.venation.link.internal.request.Order;
 import io.venation.link.internal.sink.DiskFault;
 import io.venation.link.internal.sink.SinkStream;
 import io.venation.link.internal.wire.Report;
-import java.util.concurrent.atomic.AtomicReference;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,7 +23,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.agrona.CloseHelper;
 
 /** Lets one stream of a site copy the best peer, and decides when it may record a gap. */
 final class Following {
@@ -122,8 +121,8 @@ final class Following {
             stream.logOnce("this site follows " + best.name() + " when its writer has ended");
         }
         if (copy != null) {
- permit(afterGap != null);
- }
+            permit(afterGap != null);
+        }
     }
 
     private void permit(final boolean allowsGap) {
@@ -158,7 +157,8 @@ final class Following {
     }
 
     /** If the source leads the next epoch, and that begins exactly at the end of this copy, the lane would have nothing to compare. */
-    private void followSuccessor(final FrameJournal journal, final Peer peer, final Report.Journal source) throws IOException {
+    private void followSuccessor(final FrameJournal journal, final Peer peer, final Report.Journal source)
+            throws IOException {
         final SiteState state = journal.control().state();
         final StreamEpoch next = source.lineage().last();
         if (source.isOriginal()
@@ -184,7 +184,9 @@ final class Following {
                                 false,
                                 false,
                                 stream.retention(),
-                                options.log()), journal); followed = link;
+                                options.log()),
+                        journal);
+        followed = link;
         copy.heals(heals);
         copy.requireDirectory();
         copy.hasArbiter(stream.site.options.arbitration() != null);
@@ -295,7 +297,8 @@ final class Following {
 
     /** Returns the open journal of the lane, or null. */
     private FrameJournal endLane() {
-        final FrameJournal journal = copy == null ? null : followed.sink().remove(copy, "this site no longer copies the stream from there");
+        final FrameJournal journal =
+                copy == null ? null : followed.sink().remove(copy, "this site no longer copies the stream from there");
         copy = null;
         followed = null;
         return journal;

@@ -42,6 +42,7 @@ final class GroupSeat extends Seat {
     /** Of the last record; null if that has none for this list. */
     private Row row;
 
+    private List<Long> others = List.of();
     private Standing streams = Standing.UNKNOWN;
 
     /** The highest generation that a connected peer with the permission to promote reports. */
@@ -99,7 +100,7 @@ final class GroupSeat extends Seat {
 
     /** Returns the other members of the last row. */
     List<Long> others() {
-        return row == null ? List.of() : row.without(tag);
+        return others;
     }
 
     Set<Long> joining() {
@@ -153,6 +154,7 @@ final class GroupSeat extends Seat {
     void observe(final Row known, final long nowNs) throws IOException {
         row = known != null && known.link().equals(streamId()) ? known : null;
         tag = stream.served.peers.own.facts().tag();
+        others = row == null ? List.of() : row.without(tag);
         watch.observe(control, stream.served.peers.list(), members().awaited(), nowNs);
         if (!leads() || !epochId().equals(joiningEpoch)) {
             servedNs = leads() && joiningEpoch != null ? nowNs : servedNs; // it needs time to record a new epoch

@@ -251,7 +251,7 @@ final class ListedStreams {
                 .map(stream -> stream.served.control.state())
                 .toList();
         writes.forEach((stream, write) -> site.steps.add(write, stream::attempt));
- site.steps.run();
+        site.steps.run();
         hasMoreWrites = writes.size() == WRITE_LIMIT
                 && before.getLast().commit
                         != List.copyOf(writes.keySet()).getLast().served.control.state().commit;

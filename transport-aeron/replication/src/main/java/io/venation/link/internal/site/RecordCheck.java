@@ -1,7 +1,5 @@
 package io.venation.link.internal.site;
 
-import java.util.stream.Stream;
-
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.arbiter.ArbiterRecord;
@@ -9,6 +7,7 @@ import io.venation.link.internal.wire.Report;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Compares the record of the arbiter and the list with the reports of the sites, to find a wrong URL, a lost stream or an unusable list. One thread. */
 final class RecordCheck {
@@ -42,7 +41,9 @@ final class RecordCheck {
             return "it lacks the record that another site has seen. Give all sites the same --arbiter."
                     + " If etcd has lost the record, start all sites, so that the original writes it again";
         }
-        if (record.isEmpty() && streams.get(StreamList.NAME).seat() instanceof final GroupSeat seat && rivals(seat).findAny().isPresent()) {
+        if (record.isEmpty()
+                && streams.get(StreamList.NAME).seat() instanceof final GroupSeat seat
+                && rivals(seat).findAny().isPresent()) {
             return "it has no record, and the sites have different lists of the streams. Choose the original: venation link promote --force PARENT";
         }
         if (record.former() != null) {
@@ -65,7 +66,10 @@ final class RecordCheck {
 
     /** Returns why this site must copy its list again. A site outside the set loses nothing by that, and no earlier row has its new tag. */
     Optional<String> flawOfList(final GroupSeat seat, final ArbiterRecord record) {
-        if (record != null && record.isEmpty() && !seat.isFormed() && rivals(seat).anyMatch(rival -> outranks(rival, seat))) {
+        if (record != null
+                && record.isEmpty()
+                && !seat.isFormed()
+                && rivals(seat).anyMatch(rival -> outranks(rival, seat))) {
             return Optional.of("another site has begun one too");
         }
         if (record == null || record.row() == null || seat.isMember() || seat.succeeds()) {
@@ -108,7 +112,11 @@ final class RecordCheck {
     private boolean outranks(final Report rival, final GroupSeat seat) {
         final boolean yields = seat.leads()
                 ? rival.site().compareTo(site.options.name()) < 0
-                : seat.originalSilentNs(seat.epochId(), _ -> Long.MAX_VALUE, site.env.clock().nanoTime()) >= patienceNs;
+                : seat.originalSilentNs(
+                                seat.epochId(),
+                                _ -> Long.MAX_VALUE,
+                                site.env.clock().nanoTime())
+                        >= patienceNs;
         return rival.inquiry().generation() > 0 || (rival.journal().isOriginal() && yields);
     }
 

@@ -56,9 +56,9 @@ final class RoleChanges implements AutoCloseable {
     private long ticket;
 
     /** Of the present decision. */
- private int stepCount;
+    private int stepCount;
 
- /** Null if the last effects have changed the situation. */
+    /** Null if the last effects have changed the situation. */
     private Watched watched;
 
     /** The facts of the last situation that can change without a report. */
@@ -144,7 +144,9 @@ final class RoleChanges implements AutoCloseable {
 
     /** Takes the steps that the replica wants, and then continues the decision. */
     void decide(final List<Heard> heard, final long nowNs, final StreamContext.Step then) throws IOException {
-        if (++stepCount > STEP_LIMIT || !stream.replica.needsSituation(control().state(), heard.stream().map(Heard::report).toList())) {
+        if (++stepCount > STEP_LIMIT
+                || !stream.replica.needsSituation(
+                        control().state(), heard.stream().map(Heard::report).toList())) {
             then.run();
             return;
         }
@@ -164,11 +166,13 @@ final class RoleChanges implements AutoCloseable {
                 run(effect, neighbours);
             }
         };
-        final StreamContext.Step next = effects.isEmpty() || stream.replica.isFetching() ? then : () -> {
-            update(nowNs);
-            watched = null;
-            decide(heard, nowNs, then);
-        };
+        final StreamContext.Step next = effects.isEmpty() || stream.replica.isFetching()
+                ? then
+                : () -> {
+                    update(nowNs);
+                    watched = null;
+                    decide(heard, nowNs, then);
+                };
         if (effects.stream().anyMatch(Effect.OfEpoch.class::isInstance)) {
             stream.defer(following.afterLane(all), next);
         } else if (effects.stream().anyMatch(Effect.OfState.class::isInstance)) {
@@ -306,7 +310,8 @@ final class RoleChanges implements AutoCloseable {
         try {
             control().update(state -> state.request = Objects.requireNonNullElse(state.request, id));
         } catch (final IOException e) {
-            refuse("this site cannot store its request (" + FileCommitter.reason(e)
+            refuse(
+                    "this site cannot store its request (" + FileCommitter.reason(e)
                             + "). This attempt has changed no role, but it is unknown whether the original has handed over before");
         }
     }

@@ -1,7 +1,6 @@
 package io.venation.link.internal.site;
 
 import java.io.IOException;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;

@@ -20,7 +20,7 @@ final class SiteContext {
     final Environment env;
     final SiteOptions options;
     final Source source;
- final SideBySide steps;
+    final SideBySide steps;
     final List<Link> links = new ArrayList<>();
 
     /** The connections that have reported, in both directions. */
@@ -46,7 +46,7 @@ final class SiteContext {
         this.env = env;
         this.options = options;
         this.source = source;
- this.steps = steps;
+        this.steps = steps;
     }
 
     /** Returns whether the streams move together, so that the site has a {@link StreamList}. */

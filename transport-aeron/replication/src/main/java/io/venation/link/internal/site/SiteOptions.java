@@ -26,7 +26,18 @@ public record SiteOptions(
         ArbiterSettings arbitration,
         Consumer<String> log) {
     SiteOptions withLog(final Consumer<String> other) {
-        return new SiteOptions(name, directories, requests, listens, creates, rewinds, restarts, retention, segmentFrames, arbitration, other);
+        return new SiteOptions(
+                name,
+                directories,
+                requests,
+                listens,
+                creates,
+                rewinds,
+                restarts,
+                retention,
+                segmentFrames,
+                arbitration,
+                other);
     }
 
     boolean allows(final Order order) {

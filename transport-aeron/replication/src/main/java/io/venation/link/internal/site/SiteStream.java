@@ -170,7 +170,8 @@ final class SiteStream extends StreamContext implements AutoCloseable {
         restNs = nowNs;
         roles.begin();
         proceed(() -> {
-            try { open();
+            try {
+                open();
             } finally {
                 calls.accept(nowNs);
             }
@@ -181,17 +182,20 @@ final class SiteStream extends StreamContext implements AutoCloseable {
             } else if (following.link() == null && isCreationWanted() && mayCreate()) {
                 create(nowNs);
             } else {
-                following.decide(null, nowNs); }
+                following.decide(null, nowNs);
+            }
         });
     }
 
     @Override
     void defer(final Step step, final Step then) {
         isDeferred = true;
-        site.steps.add(step, outcome -> proceed(() -> {
-            outcome.run();
-            then.run();
-        }));
+        site.steps.add(
+                step,
+                outcome -> proceed(() -> {
+                    outcome.run();
+                    then.run();
+                }));
     }
 
     /** Runs a part of a decision. After the last one, it makes the report. */
@@ -356,7 +360,9 @@ final class SiteStream extends StreamContext implements AutoCloseable {
         final List<Heard> heard = hearPeers();
         final SiteState state = served.control.state();
         if (state.role().fence() == null
-                && heard.stream().anyMatch(each -> state.lineage.relationOf(each.journal().lineage()) == Lineage.Relation.NEWER)) {
+                && heard.stream()
+                        .anyMatch(
+                                each -> state.lineage.relationOf(each.journal().lineage()) == Lineage.Relation.NEWER)) {
             defer(() -> meet(heard), () -> changeRole(heard, nowNs)); // it stores a fence
         } else {
             meet(heard);
@@ -397,7 +403,9 @@ final class SiteStream extends StreamContext implements AutoCloseable {
                 && !heard.isEmpty()
                 && FrameJournal.hasWriter(directory)) {
             dueNs = nowNs;
-            site.hurry(); } claim();
+            site.hurry();
+        }
+        claim();
         if (!replica.isFetching()) {
             following.decide(state, nowNs);
         }
@@ -457,12 +465,13 @@ final class SiteStream extends StreamContext implements AutoCloseable {
                 peer.alert(alertFor(other.journal().lineage()));
                 continue;
             }
-            heard.addFirst(new Heard(peer, other, exchange)); }
- return heard;
- }
+            heard.addFirst(new Heard(peer, other, exchange));
+        }
+        return heard;
+    }
 
- private void meet(final List<Heard> heard) throws IOException {
- for (final Heard each : heard) {
+    private void meet(final List<Heard> heard) throws IOException {
+        for (final Heard each : heard) {
             final Report other = each.report();
             final Peer peer = each.peer();
             peer.onReport(other.journal());
@@ -474,7 +483,10 @@ final class SiteStream extends StreamContext implements AutoCloseable {
                     && entry.durable() != 0
                     && other.journal().durable() >= served.control.durable()) {
                 entry.durable(0, entry.heardMs()); // it follows another site, so it does not lag behind this one
-                entry.failure(""); } } }
+                entry.failure("");
+            }
+        }
+    }
 
     /** A site in a drill expects that its peers have another stream. */
     private Alert alertFor(final Lineage other) {

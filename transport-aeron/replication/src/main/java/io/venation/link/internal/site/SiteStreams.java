@@ -25,9 +25,9 @@ import org.agrona.CloseHelper;
 public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable {
     private static final long DECISION_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** A round looks at the state of each stream, so a site with many streams adds this time for each. Reports and commands begin a round at once. */
- private static final long STREAM_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    private static final long STREAM_NS = TimeUnit.MICROSECONDS.toNanos(500);
 
- /** The time between two rounds of decisions during a switchover. */
+    /** The time between two rounds of decisions during a switchover. */
     private static final long HURRIED_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /** After this time, the connections get a turn. The decisions of many streams can wait for the disk for seconds. */
@@ -82,7 +82,7 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
     public SiteStreams(final Environment env, final SiteOptions given, final List<Peer> peers) throws IOException {
         this.env = env;
         final SideBySide steps = new SideBySide(given.log());
- options = given.withLog(steps::log);
+        options = given.withLog(steps::log);
         resumeNs = env.clock().nanoTime();
         source = new Source(env, this, options.log());
         site = new SiteContext(env, options, source, steps);
@@ -100,8 +100,9 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
             }
             streams.list();
             for (final SiteStream stream : streams.all()) {
-                stream.openAtStart(); }
- steps.run();
+                stream.openAtStart();
+            }
+            steps.run();
         } catch (final IOException | RuntimeException e) {
             close();
             throw e;
@@ -163,12 +164,18 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
         }
         final long before = version();
         if (isBetweenRounds
-                && (site.takeNews() || nowNs - decidedNs >= (site.isHurried() ? HURRIED_NS : DECISION_NS + STREAM_NS * streams.all().size()))) {
+                && (site.takeNews()
+                        || nowNs - decidedNs
+                                >= (site.isHurried()
+                                        ? HURRIED_NS
+                                        : DECISION_NS
+                                                + STREAM_NS * streams.all().size()))) {
             site.onRound();
             decidedNs = nowNs;
             undecided = 0;
         }
-        for (long stepNs = nowNs; undecided < streams.all().size() && stepNs - nowNs < SLICE_NS && !site.steps.isFull(); ) {
+        for (long stepNs = nowNs;
+                undecided < streams.all().size() && stepNs - nowNs < SLICE_NS && !site.steps.isFull(); ) {
             streams.all().get(undecided++).decide(stepNs);
             stepNs = env.clock().nanoTime();
         }

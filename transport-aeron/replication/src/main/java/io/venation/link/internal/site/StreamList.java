@@ -1,7 +1,5 @@
 package io.venation.link.internal.site;
 
-import java.util.HashMap;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.hashing.FrameKernels;
@@ -17,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +46,7 @@ public final class StreamList implements AutoCloseable {
 
     private final Map<String, Long> deletedNames = new HashMap<>();
 
- private long changedEnd;
+    private long changedEnd;
     private long committedEnd;
 
     /** The frames of the last summary. */
@@ -96,7 +95,7 @@ public final class StreamList implements AutoCloseable {
             names.clear();
             listings.clear();
             deleted.clear();
- deletedNames.clear();
+            deletedNames.clear();
             changedEnd = committedEnd = summaryFirst = summaryEnd = 0;
         }
         for (final long end = control.durable(); cursor.next() < end; cursor.advance()) {
@@ -141,7 +140,7 @@ public final class StreamList implements AutoCloseable {
                 listings.computeIfPresent(name, (_, listing) -> listing.reaching(epochId, end));
             case ListEntry.Summary(long first) -> {
                 deletedNames.values().removeIf(frame -> frame < summaryFirst);
- summaryFirst = first;
+                summaryFirst = first;
                 summaryEnd = cursor.next() + 1;
             }
         }

@@ -288,7 +288,7 @@ class Together implements Ownership {
                         && isPartner(report)
                         && !isDeleted(report.journal().streamId())
                         && !(report.journal().durable() == 0 && hasDeletedName(name))
- && JournalSearch.isStreamName(name)
+                        && JournalSearch.isStreamName(name)
                         && site.env.trust().mayPromote(exchange.peer(), name)) {
                     names.add(name);
                 }

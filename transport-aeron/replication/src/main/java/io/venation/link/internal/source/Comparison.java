@@ -139,7 +139,8 @@ final class Comparison implements AutoCloseable {
             reader = stream.newReader();
             return null;
         }
-        // If damage hides the head after the fork, the sink must still rewind, because it can have the damaged frames before the fork.
+        // If damage hides the head after the fork, the sink must still rewind, because it can have the damaged frames
+        // before the fork.
         if (head == null ? next == kept && commonEnd < next : !isSame) {
             if (isOwnEpoch && !gaps.reaches(next - 1)) {
                 peer.alert(Alert.ROLLED_BACK);

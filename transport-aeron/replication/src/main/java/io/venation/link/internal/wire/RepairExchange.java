@@ -1,7 +1,5 @@
 package io.venation.link.internal.wire;
 
-import io.venation.journal.internal.LazyMemory;
-
 import io.venation.frame.internal.OffHeap;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
@@ -14,13 +12,13 @@ import io.venation.internal.codec.session.MessageHeaderDecoder;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.JournalCheck;
 import io.venation.journal.internal.JournalRepair;
+import io.venation.journal.internal.LazyMemory;
 import io.venation.receipt.Digest;
 import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.session.SessionException;
 import io.venation.session.internal.ControlText;
 import io.venation.store.internal.SystemError;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -127,7 +125,11 @@ public final class RepairExchange implements AutoCloseable {
         if (length == 0) {
             logOnce(sequence, "is damaged or missing, also at " + lane.channel().peer());
         } else {
-            OffHeap.put(frame.address() + partOffset, ControlText.bytes(length, PART_LENGTH, message::getContent), 0, length);
+            OffHeap.put(
+                    frame.address() + partOffset,
+                    ControlText.bytes(length, PART_LENGTH, message::getContent),
+                    0,
+                    length);
             if (partOffset == 0) {
                 return;
             }

@@ -122,9 +122,9 @@ final class Holdings {
     /** The journal that a restart saves ends at the first frame that the site leaves out. */
     private void noteRestart(final String file) {
         if (!file.endsWith("/state-0")) {
- return;
-}
- final Matcher name = RESTART_STATE.matcher(file);
+            return;
+        }
+        final Matcher name = RESTART_STATE.matcher(file);
         final SiteState saved =
                 name.matches() && !gaps.contains(name.group(1)) ? StoredState.decode(host.disk.read(file)) : null;
         if (saved != null) {
@@ -135,7 +135,7 @@ final class Holdings {
 
     /** Also drops the messages that are no longer present. */
     void rescan() {
-        
+
         present.clear();
         scan();
     }

@@ -95,7 +95,7 @@ final class Host {
         restarts = world.isOperated && world.plans(40);
         disk = new SimulatedDisk(world.random.split(), this::timeMs);
         disk.hashKeysWith(Long.hashCode(key));
- holdings = new Holdings(this, world);
+        holdings = new Holdings(this, world);
         disk.beforeDeletion(file -> world.audit.onDeletion(this, file));
         disk.beforeMapping(fileKey -> signals.add(ControlSignal.of(fileKey)));
         observer = disk.mount();

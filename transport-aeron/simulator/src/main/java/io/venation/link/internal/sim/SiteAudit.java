@@ -131,7 +131,7 @@ final class SiteAudit {
             return;
         }
         host.holdings.rescan();
- for (final MemoryChannel channel : service.channels) {
+        for (final MemoryChannel channel : service.channels) {
             final Holdings other = channel.peerHost.holdings;
             other.rescan(); // it can just have rewound
             if (channel.hasReport()
@@ -143,7 +143,7 @@ final class SiteAudit {
                     && !hasTwinMessage(channel.peerHost)
                     && other.state.role().isCopy()
                     && other.frameEnd() > end // that can be too high
- && !host.holdings.present.get(other.present.length() - 1)) {
+                    && !host.holdings.present.get(other.present.length() - 1)) {
                 world.fail(host + " invites clients at frame " + end + ", but " + channel.peerHost
                         + " has further frames");
             }

@@ -1,6 +1,5 @@
 package io.venation.cli.internal.command.link;
 
-import io.venation.store.internal.HostName;
 import io.venation.cli.internal.option.HostPort;
 import io.venation.cli.internal.option.NetworkOption;
 import io.venation.cli.internal.option.OptionRules;
@@ -15,6 +14,7 @@ import io.venation.link.internal.aeron.SitePlan;
 import io.venation.link.internal.write.Originals;
 import io.venation.security.internal.PemFiles;
 import io.venation.security.internal.WatchedFiles;
+import io.venation.store.internal.HostName;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -2,6 +2,7 @@ package io.venation.cli.internal.command.link;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,7 @@ import io.venation.cli.CommandRun;
 import io.venation.cli.internal.text.StatusJson;
 import io.venation.cli.internal.text.TopScreen;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.link.Acknowledgement;
 import io.venation.metrics.Metric;
@@ -115,8 +117,12 @@ final class StalledLinkCommandTest {
     }
 
     private List<String> reports(final int siteCount) throws IOException {
+        return reports(new Acknowledgement.Replicated(siteCount));
+    }
+
+    private List<String> reports(final Acknowledgement level) throws IOException {
         final List<String> lines = new ArrayList<>();
-        final StallReporter reporter = new StallReporter(folder, new Acknowledgement.Replicated(siteCount), lines::add);
+        final StallReporter reporter = new StallReporter(folder, level, lines::add);
         for (int i = 0; i < 5; i++) {
             reporter.check(control);
         }
@@ -137,6 +143,18 @@ final class StalledLinkCommandTest {
                         "waiting, because no site is connected. Check that `venation link run` .*",
                         "waiting for site-b, which is not connected"),
                 reports(2));
+    }
+
+    @Test
+    void shouldNotAdviseToContinueAloneBesideAnAlert() throws IOException {
+        control.peers().forEach(peer -> {
+            peer.durable(0, 0);
+            peer.streaming(false);
+        });
+        control.notePeer(true);
+        assertTrue(reports(Acknowledgement.IN_SYNC).stream().anyMatch(line -> line.contains("--alone")));
+        control.peer("site-b").alert(Alert.ROLLED_BACK);
+        assertFalse(reports(Acknowledgement.IN_SYNC).stream().anyMatch(line -> line.contains("--alone")));
     }
 
     @Test

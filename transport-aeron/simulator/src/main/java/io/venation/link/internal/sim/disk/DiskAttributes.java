@@ -1,7 +1,5 @@
 package io.venation.link.internal.sim.disk;
 
-import java.util.HashSet;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -10,7 +8,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserPrincipal;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Set;
 
 /** The attributes of a node at one time. */
@@ -40,7 +38,8 @@ record DiskAttributes(
                 new Key(node),
                 node instanceof Directory,
                 sizeOf(node),
-                FileTime.fromMillis(node.modifiedMs), node.permissions);
+                FileTime.fromMillis(node.modifiedMs),
+                node.permissions);
     }
 
     static long sizeOf(final Node node) {

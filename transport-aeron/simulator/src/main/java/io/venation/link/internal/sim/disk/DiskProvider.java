@@ -70,7 +70,9 @@ final class DiskProvider extends FileSystemProvider {
         final Node node = mount.disk.find(names(path));
         if (node == null) {
             entry(path); // throws if a parent is a regular file
-            throw new Missing(path); } return node;
+            throw new Missing(path);
+        }
+        return node;
     }
 
     private Directory.Entry entry(final Path path) throws IOException {

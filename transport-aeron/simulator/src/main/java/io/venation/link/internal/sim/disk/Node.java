@@ -10,8 +10,8 @@ abstract sealed class Node permits Directory, RegularFile {
     Set<PosixFilePermission> permissions;
     long modifiedMs;
 
- /** Keeps the keys of all runs from colliding in the tables of the process. */
- int diskHash;
+    /** Keeps the keys of all runs from colliding in the tables of the process. */
+    int diskHash;
 
     Node(final long number) {
         this.number = number;

@@ -23,7 +23,7 @@ final class RegularFile extends Node {
     private Mapping mapping;
     private boolean wasMapped;
     /** Rises whenever {@link #readDurable} can return other bytes. */
- long version;
+    long version;
 
     RegularFile(final long number) {
         super(number);
@@ -66,7 +66,7 @@ final class RegularFile extends Node {
             resize(offset);
         }
         version += cached.length < durable.length ? 1 : 0;
- cached.write(offset, source, durable);
+        cached.write(offset, source, durable);
         final MemorySegment mapped = mapped(offset, source.byteSize());
         mapped.copyFrom(source.asSlice(0, mapped.byteSize()));
     }
@@ -77,7 +77,7 @@ final class RegularFile extends Node {
         }
         mapped(Math.min(length, cached.length), Long.MAX_VALUE).fill((byte) 0);
         version += Math.min(length, cached.length) < durable.length ? 1 : 0;
- cached.resize(length);
+        cached.resize(length);
     }
 
     /** Changes both versions. Bytes in an appended range that is not durable get lost with that range. */
@@ -86,11 +86,12 @@ final class RegularFile extends Node {
                 ? source.byteSize()
                 : Math.clamp(durable.length - offset, 0, source.byteSize());
         version++;
- writeCache(offset, source); durable.write(offset, source.asSlice(0, count), cached);
+        writeCache(offset, source);
+        durable.write(offset, source.asSlice(0, count), cached);
     }
 
     void damageLength(final long length) {
- version++;
+        version++;
         durable.resize(length > cached.length ? length : Math.min(length, durable.length));
         resize(length);
     }
@@ -146,7 +147,7 @@ final class RegularFile extends Node {
     @Override
     void revert() {
         version++;
- cached.shareAll(durable);
+        cached.shareAll(durable);
         dirty.clear();
         unburied.clear();
         mapping = null;

@@ -57,7 +57,7 @@ public final class SimulatedDisk implements AutoCloseable {
         this.random = random;
         this.clock = clock;
         root.permissions = DIRECTORY_MODE;
- 
+
         nodes.add(root);
     }
 
@@ -172,10 +172,10 @@ public final class SimulatedDisk implements AutoCloseable {
      * @return null if a loss of power can remove the name.
      */
     public byte[] readDurable(final String file) {
- return durableNode(file) instanceof RegularFile regular ? regular.readDurable() : null;
-}
+        return durableNode(file) instanceof RegularFile regular ? regular.readDurable() : null;
+    }
 
-private Node durableNode(final String file) {
+    private Node durableNode(final String file) {
         Node node = root;
         for (final String name : names(file)) {
             node = node instanceof final Directory directory ? directory.certain(name) : null;
@@ -255,7 +255,7 @@ private Node durableNode(final String file) {
         final Node node = isDirectory ? new Directory(nodes.size()) : new RegularFile(nodes.size());
         node.permissions = isDirectory ? DIRECTORY_MODE : FILE_MODE;
         node.modifiedMs = clock.time();
- node.diskHash = root.diskHash;
+        node.diskHash = root.diskHash;
         nodes.add(node);
         change(null, entry, node);
         return node;
