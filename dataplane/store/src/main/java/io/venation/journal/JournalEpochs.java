@@ -1,5 +1,7 @@
 package io.venation.journal;
 
+import io.venation.journal.internal.ChainPosition;
+
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.JournalFork;
 import io.venation.journal.internal.Lineage;
@@ -51,25 +53,23 @@ final class JournalEpochs {
                 ? new JournalRewind(directory, control, kernels, files)
                         .atEnd(lineage.last().id())
                 : null;
-        control.keeper.update(
-                state -> {
-                    if (!state.epoch().id().equals(lineage.last().id())) {
+        final ChainPosition end = control.file.get(control.hints.durable);
+ try {
+ control.keeper.update( state -> { if (!state.epoch().id().equals(lineage.last().id())) {
                         state.enter(
                                 lineage,
                                 !isCopy,
-                                fork == null
-                                        ? null
-                                        : fork.entry(control.file
-                                                .get(control.hints.durable)
-                                                .chainHead()));
-                    } else if (isCopy) {
+                                fork == null ? null : fork.entry(end.chainHead()));
+ } else if (isCopy) {
                         state.apply(new SiteRole.Follow());
                     }
                     change.accept(state);
                 },
                 files);
-        if (fork != null) {
-            control.file.publish(control.state().end);
+        } finally {
+            if (fork != null) { // a write that fails can still begin the next generation
+                control.file.publish(end);
+            }
         }
         if (fork != null || !isCopy) {
             control.hints.force(files);

@@ -26,6 +26,9 @@ class ManyStreamsTest extends Sites {
     @Test
     void shouldMoveAllStreamsThroughThreeSitesWithoutALoss() throws Exception {
         final List<Site> sites = List.of(start("a"), start("b"), start("c"));
+        for (final String name : NAMES) { // so that the sites create them all at once
+            sites.getFirst().log(name);
+        }
         for (final String name : NAMES) {
             append(sites.getFirst().log(name), "first");
         }

@@ -361,8 +361,7 @@ public final class HeadSigner implements AutoCloseable {
             leave();
             return false;
         }
-        final SegmentHeader header = control.header();
-        segment = new SegmentHeader(control.state().streamId(), header.suite(), header.segmentFrames(), first, head);
+        segment = control.header().at(first, head);
         tree = new CompactRange(hasher);
         chain.reset(first, head);
         latest = Math.max(latest, first);
@@ -402,7 +401,8 @@ public final class HeadSigner implements AutoCloseable {
     private void sign() throws IOException {
         final NodeKey key = keys.key();
         final boolean isComplete = tree.end() == segment.segmentFrames();
-        final SegmentHeader header = segment;
+        // A drill can have begun since the start of the segment, and its frames must not pass for those of the real stream.
+        final SegmentHeader header = new SegmentHeader(control.state().streamId(), segment.suite(), segment.segmentFrames(), segment.firstSequence(), segment.chainHead());
         final TreeHead head = tree.head();
         signature = submit(() -> SignedHeads.write(
                 directory, SignedHead.sign(header, head, System.currentTimeMillis(), key), isComplete));

@@ -505,7 +505,7 @@ final class Arbitration extends Together {
                     "the original is silent or has stopped, but this site does not take over, because it is not in sync or is damaged");
         }
         return seat.isRecorded()
-                        && !seat.others().isEmpty()
+                        && !seat.isSole()
                         && isKnown
                         && wantsStreams(nowNs)
                         && !listed.leadsAll()

@@ -1,5 +1,7 @@
 package io.venation.link.internal.site;
 
+import io.venation.journal.internal.SegmentFiles;
+
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
@@ -252,6 +254,8 @@ final class Following {
             healedEnd = copy.journal().next() < control.expectedEnd()
                     ? copy.journal().next()
                     : -1;
+        } else if (control.first() > control.header().firstSequence() && SegmentFiles.list(stream.directory).length == 0) {
+            healedEnd = -1; // a lane would begin at frames that the retention has deleted, so a repair must bring the first segment
         } else {
             try (JournalReader reader = new JournalReader(stream.directory, control, stream.site.env.kernels())) {
                 healedEnd = control.expectedEnd() > control.durable()

@@ -543,6 +543,11 @@ final class SiteStream extends StreamContext implements AutoCloseable {
                 fault);
     }
 
+    /** A new epoch ends the request, which the replica learns only in its next step. Nobody would use a grant for it. */
+    private UUID storedRequest() {
+        return isOpen() && Objects.equals(replica.request(), served.control.state().request) ? replica.request() : null;
+    }
+
     /** Only a current report answers the questions of the peers. */
     private void publish(
             final Report.Kind kind, final Report.Journal journal, final boolean isCurrent, final String fault) {
@@ -561,7 +566,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
                 kind,
                 allows(Order.REWIND),
                 journal,
-                replica.request(),
+                storedRequest(),
                 replica.refused(),
                 replica.refusal(),
                 new Report.Inquiry(question(), answered, fault, site.group.mark(), generation));

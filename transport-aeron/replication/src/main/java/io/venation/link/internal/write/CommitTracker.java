@@ -182,7 +182,9 @@ public final class CommitTracker {
 
     /** Reads the journal after an fsync. During a switchover, the sites still confirm the frames of a writer that has stopped. */
     void onCommit(final boolean isWriterStopped) {
-        if (isInOwnEpoch(control.state()) && !isClosed) {
+        // If the journal has had further frames, the sites confirm those, and not the frames of this writer.
+        final boolean isOutdated = isWriterStopped && control.expectedEnd() > control.written();
+        if (isInOwnEpoch(control.state()) && !isClosed && !isOutdated) {
             durable.advance(control.durable());
             durable.waiters.wakeUpTo(durable.ticket);
         } else if (isWriterStopped) {

@@ -100,6 +100,34 @@ final class LinkSimulationTest {
         assertNull(run(18_637).failure());
     }
 
+    /** A rename of the peer has let a repair replace the frame of a writer that had started on a restored directory. */
+    @Test
+    void shouldNotAcknowledgeAFrameThatTheLostOnesOfAPeerContradict() {
+        assertNull(run(650_108_000_024_349L).failure());
+    }
+
+    @Test
+    void shouldShowNewFramesAfterAForkWhoseWriteHasFailed() {
+        assertNull(run(650_108_000_025_039L).failure());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {650_108_000_024_710L, 650_108_000_026_530L})
+    void shouldNotAskForASwitchoverWithTheRequestOfAnEndedEpoch(final long seed) {
+        assertNull(run(seed).failure());
+    }
+
+    @Test
+    void shouldRepairTheOnlySegmentThatTheRetentionHasLeft() {
+        assertNull(run(650_108_000_026_782L).failure());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {650_108_000_007_291L, 650_108_000_010_035L})
+    void shouldRewindToAnOriginalThatIsDamagedBeyondTheFork(final long seed) {
+        assertNull(run(seed).failure());
+    }
+
     @Test
     @Tag("slow")
     void shouldKeepGuaranteesWithFurtherSeeds() {
