@@ -1,8 +1,7 @@
 package io.venation.journal;
 
-import io.venation.journal.internal.ChainPosition;
-
 import io.venation.hashing.FrameKernels;
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.JournalFork;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteRole;
@@ -54,18 +53,17 @@ final class JournalEpochs {
                         .atEnd(lineage.last().id())
                 : null;
         final ChainPosition end = control.file.get(control.hints.durable);
- try {
- control.keeper.update( state -> { if (!state.epoch().id().equals(lineage.last().id())) {
-                        state.enter(
-                                lineage,
-                                !isCopy,
-                                fork == null ? null : fork.entry(end.chainHead()));
- } else if (isCopy) {
-                        state.apply(new SiteRole.Follow());
-                    }
-                    change.accept(state);
-                },
-                files);
+        try {
+            control.keeper.update(
+                    state -> {
+                        if (!state.epoch().id().equals(lineage.last().id())) {
+                            state.enter(lineage, !isCopy, fork == null ? null : fork.entry(end.chainHead()));
+                        } else if (isCopy) {
+                            state.apply(new SiteRole.Follow());
+                        }
+                        change.accept(state);
+                    },
+                    files);
         } finally {
             if (fork != null) { // a write that fails can still begin the next generation
                 control.file.publish(end);

@@ -40,7 +40,8 @@ final class DrillTest extends Sites {
     private UUID provenStream(final String site, final long number) {
         try {
             return MessageProof.check(
-                            MessageProof.makeDisclosing(directory(site, "orders"), number, Kernels.select()), Kernels.select())
+                            MessageProof.makeDisclosing(directory(site, "orders"), number, Kernels.select()),
+                            Kernels.select())
                     .streamId();
         } catch (final IOException _) {
             return null;

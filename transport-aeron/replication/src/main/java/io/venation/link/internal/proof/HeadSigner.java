@@ -401,8 +401,14 @@ public final class HeadSigner implements AutoCloseable {
     private void sign() throws IOException {
         final NodeKey key = keys.key();
         final boolean isComplete = tree.end() == segment.segmentFrames();
-        // A drill can have begun since the start of the segment, and its frames must not pass for those of the real stream.
-        final SegmentHeader header = new SegmentHeader(control.state().streamId(), segment.suite(), segment.segmentFrames(), segment.firstSequence(), segment.chainHead());
+        // A drill can have begun since the start of the segment, and its frames must not pass for those of the real
+        // stream.
+        final SegmentHeader header = new SegmentHeader(
+                control.state().streamId(),
+                segment.suite(),
+                segment.segmentFrames(),
+                segment.firstSequence(),
+                segment.chainHead());
         final TreeHead head = tree.head();
         signature = submit(() -> SignedHeads.write(
                 directory, SignedHead.sign(header, head, System.currentTimeMillis(), key), isComplete));

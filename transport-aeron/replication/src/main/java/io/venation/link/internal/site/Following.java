@@ -1,7 +1,5 @@
 package io.venation.link.internal.site;
 
-import io.venation.journal.internal.SegmentFiles;
-
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
@@ -9,6 +7,7 @@ import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamEpoch;
@@ -254,8 +253,11 @@ final class Following {
             healedEnd = copy.journal().next() < control.expectedEnd()
                     ? copy.journal().next()
                     : -1;
-        } else if (control.first() > control.header().firstSequence() && SegmentFiles.list(stream.directory).length == 0) {
-            healedEnd = -1; // a lane would begin at frames that the retention has deleted, so a repair must bring the first segment
+        } else if (control.first() > control.header().firstSequence()
+                && SegmentFiles.list(stream.directory).length == 0) {
+            healedEnd =
+                    -1; // a lane would begin at frames that the retention has deleted, so a repair must bring the first
+            // segment
         } else {
             try (JournalReader reader = new JournalReader(stream.directory, control, stream.site.env.kernels())) {
                 healedEnd = control.expectedEnd() > control.durable()

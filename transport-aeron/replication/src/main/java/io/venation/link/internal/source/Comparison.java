@@ -175,7 +175,9 @@ final class Comparison implements AutoCloseable {
 
     /** The sink has frames of this epoch that this original lacks. It takes back those for which the sink vouches. */
     private void onLostFrames() throws IOException {
-        peer.alert(Alert.ROLLED_BACK);
+        if (request.next() > control.expectedEnd()) { // otherwise the own end can prove the frames
+            peer.alert(Alert.ROLLED_BACK);
+        }
         final long end = Math.min(request.next(), peer.vouchedEnd(request.site()));
         final Digest head = end == request.next() ? request.chainHead() : request.vouchedHead();
         if (end > control.durable() && end <= Fields.SEQUENCE_LIMIT && !head.equals(SegmentHeader.NO_HEAD)) {

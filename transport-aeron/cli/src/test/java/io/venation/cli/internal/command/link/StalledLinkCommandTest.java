@@ -152,7 +152,11 @@ final class StalledLinkCommandTest {
             peer.streaming(false);
         });
         control.notePeer(true);
-        assertEquals(0, CommandRun.withInput("more".getBytes(UTF_8), "link", "write", folder.toString(), "--acknowledge", "durable").exitCode());
+        assertEquals(
+                0,
+                CommandRun.withInput(
+                                "more".getBytes(UTF_8), "link", "write", folder.toString(), "--acknowledge", "durable")
+                        .exitCode());
         assertTrue(reports(Acknowledgement.IN_SYNC).stream().anyMatch(line -> line.contains("--alone")));
         control.peer("site-b").alert(Alert.ROLLED_BACK);
         assertFalse(reports(Acknowledgement.IN_SYNC).stream().anyMatch(line -> line.contains("--alone")));
