@@ -124,6 +124,10 @@ public final class PeerStatus {
         return nameHash == nameHash(memory, 0);
     }
 
+    public boolean isSameEntry(final PeerStatus other) {
+        return memory.address() == other.memory.address();
+    }
+
     /** Records the identity of the peer, for the link's own classes. A tag is 0 if the peer lacks that part. */
     public void identify(final long directoryTag, final long keyTag) {
         set(PeerEntryEncoder.directoryTagEncodingOffset(), directoryTag);

@@ -181,7 +181,11 @@ public final class Peers {
         }
         final List<PeerStatus> entries = control.peers();
         for (final PeerStatus other : entries) {
-            if (other.name().equals(entry.name())) {
+            if (other.isSameEntry(entry)) {
+                continue;
+            }
+            if (other.name().equals(entry.name())) { // damage has changed one of the names
+                other.remove();
                 continue;
             }
             final boolean isKnown = other.isIdentified()

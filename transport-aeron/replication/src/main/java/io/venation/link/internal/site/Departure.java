@@ -1,5 +1,7 @@
 package io.venation.link.internal.site;
 
+import io.venation.link.internal.arbiter.Generations;
+
 import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
@@ -31,7 +33,7 @@ record Departure(long site, boolean releases, boolean leaves) {
                 record.isPaused(),
                 record.isReleased() || (isOriginal && releases),
                 !isOriginal && leaves
-                        ? new Row(row.link(), row.generation() + 1, row.epochId(), row.position(), row.without(site))
+                        ? new Row(row.link(), Generations.next(row.generation(), row.epochId(), row.without(site)), row.epochId(), row.position(), row.without(site))
                         : row,
                 null);
     }

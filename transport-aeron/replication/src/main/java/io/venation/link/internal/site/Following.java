@@ -253,20 +253,24 @@ final class Following {
             healedEnd = copy.journal().next() < control.expectedEnd()
                     ? copy.journal().next()
                     : -1;
-        } else if (control.first() > control.header().firstSequence()
-                && SegmentFiles.list(stream.directory).length == 0) {
-            healedEnd =
-                    -1; // a lane would begin at frames that the retention has deleted, so a repair must bring the first
-            // segment
         } else {
             try (JournalReader reader = new JournalReader(stream.directory, control, stream.site.env.kernels())) {
                 healedEnd = control.expectedEnd() > control.durable()
-                                || (control.damaged() != JournalControl.NOT_DAMAGED && reader.lacksLastFrame())
-                        ? Math.max(0, healedEnd)
-                        : -1;
+                                || (control.damaged() != JournalControl.NOT_DAMAGED && reader.lacksLastFrame()) ? Math.max(0, healedEnd) : -1;
+                healedEnd = healedEnd >= 0 && hasStart(reader) ? healedEnd : -1;
             }
         }
         return healedEnd >= 0;
+    }
+
+    /** Without a segment, a lane would begin at frames that the retention has deleted. A repair must then bring the first one back. */
+    private boolean hasStart(final JournalReader reader) throws IOException {
+        for (final long first : SegmentFiles.list(stream.directory)) {
+            if (first >= stream.served.control.first() && reader.segmentHeader(first) != null) {
+                return true;
+            }
+        }
+        return stream.served.control.first() == stream.served.control.header().firstSequence();
     }
 
     private void giveUp(final long nowNs) {

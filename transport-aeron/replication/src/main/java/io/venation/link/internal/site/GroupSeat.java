@@ -73,7 +73,7 @@ final class GroupSeat extends Seat {
 
     @Override
     boolean isCurrent() {
-        return row != null && row.generation() >= generation();
+        return row != null && Generations.admits(generation(), row.generation());
     }
 
     /** Returns whether the arbiter has ever recorded this list, as far as this site knows. */
@@ -205,13 +205,13 @@ final class GroupSeat extends Seat {
 
     /** Returns whether a peer has seen a later row than this site. */
     boolean lacksRowOfPeer() {
-        return Generations.isOfRow(heardGeneration) && heardGeneration > generation();
+        return Generations.isOfRow(heardGeneration) && !Generations.admits(heardGeneration, generation());
     }
 
     /** Returns the generation to store. An original without a current row begins a series above all rows that any site knows. */
     private long highestGeneration(final boolean hasAnswer) {
         final long known = Math.max(generation(), Generations.startOf(heardGeneration));
-        if (row != null && row.generation() >= known) {
+        if (row != null && Generations.admits(known, row.generation())) {
             return row.generation();
         }
         final long highest = Math.max(known, heardGeneration);
@@ -386,7 +386,7 @@ final class GroupSeat extends Seat {
     private Row nextRow(final UUID epochId, final long position, final List<Long> members) {
         return new Row(
                 streamId(),
-                Math.max(generation(), row == null ? 0 : row.generation()) + 1,
+                Generations.next(Math.max(generation(), row == null ? 0 : row.generation()), epochId, members),
                 epochId,
                 position,
                 List.copyOf(members));

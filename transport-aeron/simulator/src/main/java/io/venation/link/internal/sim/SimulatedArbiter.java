@@ -1,5 +1,7 @@
 package io.venation.link.internal.sim;
 
+import io.venation.link.internal.arbiter.Generations;
+
 import io.venation.journal.internal.SiteState;
 import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.ArbiterRecord;
@@ -156,7 +158,7 @@ final class SimulatedArbiter {
         final Row former = own.rowOf(own.value);
         final Row written = own.rowOf(next);
         own.value = next;
-        if (written == null ? Objects.equals(former, row) : written.generation() >= highestGeneration) {
+        if (written == null ? Objects.equals(former, row) : Generations.admits(highestGeneration, written.generation())) {
             row = written;
             highestGeneration = written == null ? highestGeneration : written.generation();
         }
@@ -243,7 +245,7 @@ final class SimulatedArbiter {
         } else if (row != null
                 && older.generation() < row.generation()
                 && world.hosts.stream().allMatch(this::hasSeenRow)) {
-            world.trace("the arbiter returns to generation " + older.generation());
+            world.trace("the arbiter returns to an older record");
             server.value = backup;
             backup = new byte[0];
             row = null;
@@ -253,7 +255,7 @@ final class SimulatedArbiter {
 
     private boolean hasSeenRow(final Host host) {
         final SiteState state = StoredState.read(host.disk, SecondStream.LIST);
-        return state != null && state.members != null && state.members.generation() >= row.generation();
+        return state != null && state.members != null && Generations.admits(row.generation(), state.members.generation());
     }
 
     private void move() {
