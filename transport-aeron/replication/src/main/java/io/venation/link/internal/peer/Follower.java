@@ -73,6 +73,11 @@ public final class Follower {
         return state == State.REPLACED;
     }
 
+    /** Takes back a confirmation that the request contradicts. A request confirms nothing, so another directory starts at 0. */
+    public void lower(final long end, final UUID epochId) throws IOException {
+        confirm(peer.entry().hasIdentity(identity.directory(), identity.key()) ? end : 0, epochId);
+    }
+
     /** Stores that the peer has the frames before a sequence, and returns the position that counts. Allocates nothing while they count. */
     public long confirm(final long end, final UUID epochId) throws IOException {
         final PeerStatus entry = peer.entry();

@@ -97,7 +97,7 @@ final class Feed {
     void start() throws IOException {
         repair.peer(sinkDurable, isTrusted ? Long.MAX_VALUE : 0);
         if (sinkDurable < peer.entry().confirmed()) {
-            confirm();
+            follower.lower(sinkDurable, comparison.epochId);
         }
         peer.entry().streaming(true);
         stream.add(this);
