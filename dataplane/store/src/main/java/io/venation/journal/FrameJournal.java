@@ -299,6 +299,9 @@ public final class FrameJournal implements AutoCloseable {
             }
         }
         resume(end);
+        if (control.state().hasEndOfPeer && !end.lacksFrames()) {
+            control.keeper.tryUpdate(state -> state.hasEndOfPeer &= state.end.sequence() > next(), files);
+        }
         if (purpose == Purpose.WRITE && !control.state().gaps.gaps().isEmpty()) {
             // The gaps of a former source can reach beyond the end.
             control.keeper.update(

@@ -30,6 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.LongStream;
@@ -207,26 +208,39 @@ final class RecordedGapsTest {
         frames.check(directory, 0, END + 10);
     }
 
+    /** Returns the state in version 3, which lacks the last flag. */
+    private byte[] version3() throws IOException {
+        final byte[] fields = Fields.encode(StateFiles.read(directory)::write);
+        return Arrays.copyOf(fields, fields.length - 1);
+    }
+
     /** Stores the state in version 2, which has the end of a refill in the place of the gaps. */
     private void storeVersion2(final long refillEnd) throws IOException {
-        final SiteState state = StateFiles.read(directory);
-        final byte[] fields = Fields.encode(state::write);
-        final int length = fields.length - 1 + Long.BYTES;
-        final byte[] checked = ByteBuffer.allocate(Integer.BYTES + Long.BYTES + length)
-                .putInt(length)
-                .putLong(state.commit)
-                .put(fields, 0, STATE_GAPS_OFFSET)
-                .putLong(refillEnd)
-                .put(fields, STATE_GAPS_OFFSET + 1, fields.length - STATE_GAPS_OFFSET - 1)
+        final byte[] fields = version3();
+        store(
+                2,
+                ByteBuffer.allocate(fields.length - 1 + Long.BYTES)
+                        .put(fields, 0, STATE_GAPS_OFFSET)
+                        .putLong(refillEnd)
+                        .put(fields, STATE_GAPS_OFFSET + 1, fields.length - STATE_GAPS_OFFSET - 1)
+                        .array());
+    }
+
+    private void store(final int version, final byte[] fields) throws IOException {
+        final byte[] checked = ByteBuffer.allocate(Integer.BYTES + Long.BYTES + fields.length)
+                .putInt(fields.length)
+                .putLong(StateFiles.read(directory).commit)
+                .put(fields)
                 .array();
         final CRC32C crc = new CRC32C();
-        crc.update(2);
+        crc.update(version);
         crc.update(checked);
         for (final String name : StateFiles.NAMES) {
             Files.write(
                     directory.resolve(name),
                     ByteBuffer.allocate(Long.BYTES + Integer.BYTES + checked.length)
-                            .put("VENSITE\2".getBytes(StandardCharsets.US_ASCII))
+                            .put("VENSITE".getBytes(StandardCharsets.US_ASCII))
+                            .put((byte) version)
                             .putInt((int) crc.getValue())
                             .put(checked)
                             .array());
@@ -234,8 +248,10 @@ final class RecordedGapsTest {
     }
 
     @Test
-    void shouldOpenAStateOfVersion2() throws IOException {
+    void shouldOpenAStateOfVersion2Or3() throws IOException {
         final byte[] fields = Fields.encode(StateFiles.read(directory)::write);
+        store(3, version3());
+        assertArrayEquals(fields, Fields.encode(StateFiles.read(directory)::write));
         storeVersion2(0);
         assertArrayEquals(fields, Fields.encode(StateFiles.read(directory)::write));
     }

@@ -324,7 +324,7 @@ public final class JournalRepair implements AutoCloseable {
      * original can have written them since its rollback, and only the operator can give them up.
      */
     private boolean isRolledBack() {
-        return control.peers().stream().anyMatch(peer -> peer.alert() == Alert.ROLLED_BACK);
+        return control.state().hasEndOfPeer;
     }
 
     /** Fills the draft with the old frames before a sequence, and returns its chain head there. */

@@ -58,6 +58,9 @@ public final class SiteState {
     /** The frames before this position were durable here. The control file usually knows a later one. */
     public ChainPosition end;
 
+    /** Whether that position is only from a peer, because this original was restored. It then proves nothing about the frames here. */
+    public boolean hasEndOfPeer;
+
     /** That of the next segment. All segments have its layout and its content. */
     public SegmentFormat format = SegmentFormat.PACKED_BYTES;
 
@@ -241,6 +244,7 @@ public final class SiteState {
         }
         out.writeBoolean(hasPeer);
         out.writeLong(withdrawals);
+        out.writeBoolean(hasEndOfPeer);
     }
 
     /** Reads what {@link #write} has written. */
@@ -270,6 +274,7 @@ public final class SiteState {
         state.members = in.readBoolean() ? Members.read(in) : null;
         state.hasPeer = in.readBoolean();
         state.withdrawals = in.readLong();
+        state.hasEndOfPeer = in.readBoolean();
         return state;
     }
 }

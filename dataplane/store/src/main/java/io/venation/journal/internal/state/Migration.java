@@ -34,7 +34,7 @@ import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 
 /**
- * Converts the journals of earlier releases. No other class knows their forms: a state of version 1 or 2 or none, the file {@code history},
+ * Converts the journals of earlier releases. No other class knows their forms: a state of version 1 to 3 or none, the file {@code history},
  * a control file with the role, the first frame and the format, and the files {@code gap-N} of holes.
  *
  * <p>The conversion only reads, so it also serves a read-only file system and a full disk. The first write of the state stores its result,
@@ -82,6 +82,9 @@ public final class Migration {
     /** Returns the state of a journal, or null if there is none. The content of its old state is null if it has no valid one. */
     static SiteState read(final Path directory, final int version, final byte[] content, final long commit)
             throws IOException {
+        if (version == 3) { // it lacks the last flag
+            return SiteState.read(Fields.decoder(Arrays.copyOf(content, content.length + 1)), commit);
+        }
         if (version == 2) {
             final ByteBuffer old = ByteBuffer.wrap(content);
             final ByteBuffer current = ByteBuffer.allocate(content.length)

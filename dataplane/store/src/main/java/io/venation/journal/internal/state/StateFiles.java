@@ -35,7 +35,7 @@ public final class StateFiles {
     public static final List<String> NAMES = List.of("state-0", "state-1");
 
     private static final byte[] MAGIC = "VENSITE".getBytes(StandardCharsets.US_ASCII);
-    private static final int VERSION = 3;
+    private static final int VERSION = 4;
     private static final int CHECKSUM_OFFSET = 8;
     private static final int LENGTH_OFFSET = 12;
     private static final int COMMIT_OFFSET = 16;

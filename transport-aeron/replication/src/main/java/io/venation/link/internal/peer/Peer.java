@@ -122,6 +122,13 @@ public final class Peer {
         final boolean claimsEpoch = isInEpoch && other.isOriginal();
         if (other.isFenced()) { // it acknowledges nothing in an earlier epoch
             entry().met(control.state().epoch().id());
+            if (!entry().isSource() && control.state().isWritable()) { // `link gap` must not give these frames up
+                entry().hint(Math.max(
+                        entry().durable(),
+                        Math.min(
+                                other.durable(),
+                                control.state().lineage.fork(other.lineage(), StreamEpoch::sequence))));
+            }
         }
         if (claimsEpoch && control.state().isWritable()) {
             alert(Alert.TWIN);

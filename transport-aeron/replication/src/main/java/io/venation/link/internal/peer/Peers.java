@@ -192,9 +192,6 @@ public final class Peers {
                     && (keyTag == Trust.NO_KEY || env.trust().key(other.name()) != Trust.NO_KEY);
             if (other.sharesIdentity(directoryTag, keyTag)) {
                 log.accept("the site " + PrintableText.of(other.name()) + " is now called " + peer.name);
-                if (other.alert() == Alert.ROLLED_BACK) { // it keeps a repair from replacing the own frames
-                    entry.alert(Alert.ROLLED_BACK);
-                }
                 other.remove();
             } else if (other.confirmed() > 0 && (isKnown ? identity.descendsFrom(other) : entry.confirmed() == 0)) {
                 other.durable(0, other.heardMs());

@@ -168,6 +168,15 @@ final class Attempt {
         if (isGranted || now.neighbours().stream().anyMatch(site -> site.commonEnd() > progress)) {
             return isStalled(now) ? Obstacle.of("the last frames of the original do not arrive") : Optional.empty();
         }
+        final Optional<Neighbour> handedOver = now.neighbours().stream()
+                .filter(site -> site.isIn(state) && site.journal().grant() != null)
+                .findAny();
+        if (handedOver.isPresent() && !isForced) { // the next original can hand over in turn
+            return isStalled(now)
+                    ? Obstacle.of("the original at " + handedOver.get().name()
+                            + " has handed over to another site, which has not taken over")
+                    : Optional.empty();
+        }
         final boolean waits = (isAsking() && !isForced) ? !isStalled(now) : awaitsAnswers(now);
         return waits
                 ? Optional.empty()

@@ -65,7 +65,17 @@ final class Handover {
             return finish(now, asking);
         }
         stoppingNs = OptionalLong.empty();
-        return asking.map(site -> begin(now, site)).orElse(List.of());
+        return asking.filter(site -> !isFetchingFrom(now, site))
+                .map(site -> begin(now, site))
+                .orElse(List.of());
+    }
+
+    /** The site has the frames that this original has lost, so its request waits until they are back. */
+    private static boolean isFetchingFrom(final Situation now, final Neighbour site) {
+        return now.own().hasLostFrames()
+                && site.is(MAY_PROMOTE)
+                && site.vouchedEnd() >= now.own().expectedEnd()
+                && site.journal().durable() >= now.own().expectedEnd();
     }
 
     private boolean isRefused(final Neighbour site) {
@@ -104,6 +114,9 @@ final class Handover {
         }
         if (now.own().lane() != Event.Lane.NONE) {
             return List.of(new Effect.EndLane());
+        }
+        if (asking.isPresent() && isFetchingFrom(now, asking.get())) {
+            return resume(Optional.empty());
         }
         if (asking.isPresent() && asking.get().is(HAS_POSITIONS) && !now.own().isLocked()) {
             final Neighbour site = asking.get();

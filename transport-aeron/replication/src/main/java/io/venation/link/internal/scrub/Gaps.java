@@ -4,6 +4,7 @@ import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
+import io.venation.journal.JournalReader;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.StreamContent;
@@ -45,6 +46,13 @@ public final class Gaps {
                         "is not the original. Connect it to a site that has frame " + first
                                 + ". If none has it, record the gap at the original, or else copy the stream into a new directory");
             }
+            if (isForced && lacksEndOfPeer(directory, control, kernels)) {
+                throw new StoreException(
+                        directory,
+                        "knows its last frames only from a peer, whose earlier frames can differ from these. A gap would hide that."
+                                + " To give the frames of the peer up, begin an epoch: venation link promote --force "
+                                + directory);
+            }
             final String rollback = isForced ? null : rollback(directory, control);
             if (rollback != null) {
                 throw new StoreException(
@@ -61,6 +69,14 @@ public final class Gaps {
         FrameJournal.recordGap(directory, first, kernels, clock);
         noteLostEnd(directory, kernels, clock);
         return first;
+    }
+
+    private static boolean lacksEndOfPeer(
+            final Path directory, final JournalControl control, final FrameKernels kernels) throws IOException {
+        try (JournalReader reader = new JournalReader(directory, control, kernels)) {
+            return control.state().hasEndOfPeer
+                    && (control.expectedEnd() > control.durable() || reader.lacksLastFrame());
+        }
     }
 
     /** Returns the start of a sentence about a site that has or can have a frame, or null. Only a report in this epoch shows that it has not. */

@@ -4,12 +4,14 @@ import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.control.ControlMap;
 import io.venation.journal.internal.state.StateFiles;
 import io.venation.link.internal.JournalSearch;
 import io.venation.store.StoreException;
 import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -65,6 +67,18 @@ public final class Deletion {
         final byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
         return directory.resolveSibling(
                 "." + (bytes.length > NAME_LIMIT ? UUID.nameUUIDFromBytes(bytes) : name) + ".deleted");
+    }
+
+    /** Removes the journals that interrupted deletions have left in a directory. */
+    static void removeLeftovers(final Path parent) throws IOException {
+        try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(
+                parent, path -> path.getFileName().toString().matches("\\..+\\.deleted"))) {
+            for (final Path leftover : leftovers) {
+                if (Files.exists(leftover.resolve(ControlMap.NAME))) {
+                    removeTree(leftover);
+                }
+            }
+        }
     }
 
     /** Returns whether an earlier deletion of a stream has left files. */
@@ -164,8 +178,12 @@ public final class Deletion {
     }
 
     void removeFiles() throws IOException {
-        if (Files.exists(hidden, LinkOption.NOFOLLOW_LINKS)) {
-            try (Stream<Path> paths = Files.walk(hidden)) {
+        removeTree(hidden);
+    }
+
+    private static void removeTree(final Path root) throws IOException {
+        if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
+            try (Stream<Path> paths = Files.walk(root)) {
                 for (final Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
                     Files.deleteIfExists(path);
                 }

@@ -1,10 +1,9 @@
 package io.venation.link.internal.site;
 
-import io.venation.link.internal.arbiter.Generations;
-
 import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
+import io.venation.link.internal.arbiter.Generations;
 import io.venation.link.internal.arbiter.RecordClient;
 import java.util.concurrent.CompletableFuture;
 
@@ -33,7 +32,12 @@ record Departure(long site, boolean releases, boolean leaves) {
                 record.isPaused(),
                 record.isReleased() || (isOriginal && releases),
                 !isOriginal && leaves
-                        ? new Row(row.link(), Generations.next(row.generation(), row.epochId(), row.without(site)), row.epochId(), row.position(), row.without(site))
+                        ? new Row(
+                                row.link(),
+                                Generations.next(row.generation(), row.epochId(), row.without(site)),
+                                row.epochId(),
+                                row.position(),
+                                row.without(site))
                         : row,
                 null);
     }

@@ -256,21 +256,32 @@ final class Following {
         } else {
             try (JournalReader reader = new JournalReader(stream.directory, control, stream.site.env.kernels())) {
                 healedEnd = control.expectedEnd() > control.durable()
-                                || (control.damaged() != JournalControl.NOT_DAMAGED && reader.lacksLastFrame()) ? Math.max(0, healedEnd) : -1;
-                healedEnd = healedEnd >= 0 && hasStart(reader) ? healedEnd : -1;
+                                || (control.damaged() != JournalControl.NOT_DAMAGED && reader.lacksLastFrame())
+                        ? Math.max(0, healedEnd)
+                        : -1;
+                healedEnd = healedEnd >= 0 && hasStart() ? healedEnd : -1;
             }
         }
         return healedEnd >= 0;
     }
 
-    /** Without a segment, a lane would begin at frames that the retention has deleted. A repair must then bring the first one back. */
-    private boolean hasStart(final JournalReader reader) throws IOException {
-        for (final long first : SegmentFiles.list(stream.directory)) {
-            if (first >= stream.served.control.first() && reader.segmentHeader(first) != null) {
-                return true;
+    /**
+     * Returns false if no segment is left. The journal would then open at frames that the retention has deleted, so a repair must first bring
+     * a segment back. Any thread.
+     */
+    boolean hasStart() throws IOException {
+        final JournalControl control = stream.served.control;
+        if (control.first() == control.header().firstSequence()) {
+            return true;
+        }
+        try (JournalReader reader = new JournalReader(stream.directory, control, stream.site.env.newKernels())) {
+            for (final long first : SegmentFiles.list(stream.directory)) {
+                if (first >= control.first() && reader.segmentHeader(first) != null) {
+                    return true;
+                }
             }
         }
-        return stream.served.control.first() == stream.served.control.header().firstSequence();
+        return false;
     }
 
     private void giveUp(final long nowNs) {

@@ -128,6 +128,7 @@ final class ListedStreams {
         forEach((stream, each) -> each.observe(
                 group,
                 listings.get(stream.name),
+                group == null ? null : list.lastCommitted(stream.name),
                 group != null && !isAppending && list.isCommitted(stream.name),
                 sites,
                 looksAtPeers,

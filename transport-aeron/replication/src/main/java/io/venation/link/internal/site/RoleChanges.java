@@ -32,8 +32,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -41,6 +43,9 @@ import java.util.stream.Collectors;
 final class RoleChanges implements AutoCloseable {
     /** A switchover takes at most three steps in a row. A step that keeps failing must not hold the thread. */
     private static final int STEP_LIMIT = 4;
+
+    /** The commands learn of a disk that has failed for so long. */
+    private static final long FAULT_NS = TimeUnit.SECONDS.toNanos(3);
 
     private final StreamContext stream;
     private final Following following;
@@ -54,6 +59,9 @@ final class RoleChanges implements AutoCloseable {
     private Optional<Answer.Promoted> outcome = Optional.empty();
     /** Of the shared positions that a successor needs; 0 if there are none. */
     private long ticket;
+
+    /** When a decision has first failed while a command waits, since the last step that has succeeded. */
+    private OptionalLong failedNs = OptionalLong.empty();
 
     /** Of the present decision. */
     private int stepCount;
@@ -77,6 +85,7 @@ final class RoleChanges implements AutoCloseable {
     }
 
     void add(final Call call, final Request.Promote request) throws IOException {
+        failedNs = hasCalls() ? failedNs : OptionalLong.empty();
         calls.add(new PromotionCall(stream, call, request));
     }
 
@@ -137,6 +146,17 @@ final class RoleChanges implements AutoCloseable {
                         : List.of());
     }
 
+    /** Notes that a decision has failed. The replica would repeat its step for ever. */
+    void onFailure(final String reason, final long nowNs) {
+        failedNs = hasCalls() ? OptionalLong.of(failedNs.orElse(nowNs)) : OptionalLong.empty();
+        if (nowNs - failedNs.orElse(nowNs) >= FAULT_NS) {
+            failedNs = OptionalLong.empty();
+            refuse("this site cannot use its disk (" + reason
+                    + "). The original can have stopped its writer and handed over."
+                    + " To find the original, run `venation link status` at the other sites");
+        }
+    }
+
     /** Begins a decision of the stream. */
     void begin() {
         stepCount = 0;
@@ -171,6 +191,7 @@ final class RoleChanges implements AutoCloseable {
                 : () -> {
                     update(nowNs);
                     watched = null;
+                    failedNs = OptionalLong.empty();
                     decide(heard, nowNs, then);
                 };
         if (effects.stream().anyMatch(Effect.OfEpoch.class::isInstance)) {
@@ -291,6 +312,10 @@ final class RoleChanges implements AutoCloseable {
     }
 
     private void grant(final String successor, final UUID epochId) throws IOException {
+        if (!following.hasStart()) { // this reports the loss, so that a repair begins
+            FrameJournal.recover(stream.directory, stream.site.env.newKernels(), stream.site.env.epochClock());
+            return;
+        }
         try (FrameJournal journal = following.openJournal()) {
             if (journal.next() >= journal.control().expectedEnd()) { // the recovery can have found a loss
                 final StreamEpoch grant = journal.nextEpoch(epochId, StreamEpoch.Cause.SWITCHOVER);

@@ -3,6 +3,7 @@ package io.venation.link.internal.site;
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.JournalControl;
 import io.venation.link.internal.Environment;
+import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.SiteView;
 import io.venation.link.internal.sink.Sink;
 import io.venation.link.internal.source.Source;
@@ -10,6 +11,9 @@ import io.venation.link.internal.wire.Channel;
 import io.venation.link.internal.wire.Report;
 import io.venation.link.internal.wire.ReportExchange;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -98,6 +102,7 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
             for (final Peer peer : peers) {
                 links.add(new Link(peer.name(), new Sink(env, peer.dialer(), this, options.log())));
             }
+            removeLeftovers();
             streams.list();
             for (final SiteStream stream : streams.all()) {
                 stream.openAtStart();
@@ -106,6 +111,17 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
         } catch (final IOException | RuntimeException e) {
             close();
             throw e;
+        }
+    }
+
+    private void removeLeftovers() {
+        final Path parent = options.directories().together();
+        try {
+            if (parent != null && Files.isDirectory(parent)) {
+                Deletion.removeLeftovers(parent);
+            }
+        } catch (final IOException | UncheckedIOException e) {
+            options.log().accept("the files of a deleted stream remain: " + FileErrors.describe(parent, e));
         }
     }
 

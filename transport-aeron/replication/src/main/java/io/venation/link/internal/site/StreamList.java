@@ -14,11 +14,13 @@ import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -45,6 +47,13 @@ public final class StreamList implements AutoCloseable {
     private final SequencedMap<UUID, Long> deleted = new LinkedHashMap<>();
 
     private final Map<String, Long> deletedNames = new HashMap<>();
+
+    /** The last committed listing of each stream, and the later ones by their frames. */
+    private final Map<String, Listing> committed = new HashMap<>();
+
+    private final Queue<Uncommitted> uncommitted = new ArrayDeque<>();
+
+    private record Uncommitted(long frame, ListEntry.Update update) {}
 
     private long changedEnd;
     private long committedEnd;
@@ -95,6 +104,8 @@ public final class StreamList implements AutoCloseable {
             names.clear();
             listings.clear();
             deleted.clear();
+            committed.clear();
+            uncommitted.clear();
             deletedNames.clear();
             changedEnd = committedEnd = summaryFirst = summaryEnd = 0;
         }
@@ -134,6 +145,7 @@ public final class StreamList implements AutoCloseable {
             case ListEntry.Update(String name, Listing listing) -> {
                 if (!listing.equals(listings.put(name, listing))) {
                     names.put(name, change());
+                    uncommitted.add(new Uncommitted(cursor.next(), new ListEntry.Update(name, listing)));
                 }
             }
             case ListEntry.Round(String name, UUID epochId, long end) ->
@@ -148,6 +160,7 @@ public final class StreamList implements AutoCloseable {
 
     private void omit(final String name) {
         listings.remove(name);
+        committed.remove(name);
         if (names.remove(name) != null) {
             change();
         }
@@ -161,6 +174,12 @@ public final class StreamList implements AutoCloseable {
     /** Notes that the frames before a sequence are committed. */
     void commit(final long end) {
         committedEnd = end;
+        while (!uncommitted.isEmpty() && uncommitted.element().frame() < end) {
+            final ListEntry.Update update = uncommitted.remove().update();
+            if (listings.containsKey(update.name())) {
+                committed.put(update.name(), update.listing());
+            }
+        }
     }
 
     /** Commits the frames that another site has, as without an arbiter. */
@@ -194,6 +213,11 @@ public final class StreamList implements AutoCloseable {
 
     Map<String, Listing> listings() {
         return listings;
+    }
+
+    /** Returns null if no listing of the stream is committed. */
+    Listing lastCommitted(final String name) {
+        return committed.get(name);
     }
 
     boolean isCommitted(final String name) {

@@ -47,6 +47,9 @@ final class StreamSeat extends Seat {
 
     private boolean isCommitted;
 
+    /** Null if the list has committed none. */
+    private Listing lastCommitted;
+
     /** Null unless this original waits for something. */
     private MemberWatch watch;
 
@@ -76,7 +79,20 @@ final class StreamSeat extends Seat {
 
     @Override
     boolean mustYield() {
-        return isCurrent() && isCommitted && !has(listing.epochId()) && !isChosen() && !overrules();
+        return isCurrent()
+                && (isCommitted || lacksCommittedEpoch())
+                && !has(listing.epochId())
+                && !isChosen()
+                && !overrules();
+    }
+
+    /** A later entry must not hold a rewind up, because its commit can wait until this site leads the stream. */
+    private boolean lacksCommittedEpoch() {
+        return lastCommitted != null
+                && lastCommitted.streamId().equals(streamId())
+                && isNew(lastCommitted.epochId())
+                && !(lastCommitted.directories().size() == 1 && lastCommitted.admits(group.tag, tag))
+                && !lastCommitted.epochId().equals(members().overruled());
     }
 
     /** Returns whether the list counts on this directory. Each will do for a stream that has acknowledged nothing. */
@@ -164,6 +180,7 @@ final class StreamSeat extends Seat {
     void observe(
             final GroupSeat seat,
             final Listing known,
+            final Listing committed,
             final boolean isSettled,
             final List<Long> sites,
             final boolean looksAtPeers,
@@ -172,6 +189,7 @@ final class StreamSeat extends Seat {
         group = seat;
         listing = known != null && known.streamId().equals(streamId()) ? known : null;
         isCommitted = isSettled;
+        lastCommitted = committed;
         tag = stream.served.peers.own.facts().tag();
         if (!isHeld() || !epochId().equals(joiningEpoch)) {
             joining.clear();

@@ -175,7 +175,8 @@ final class Comparison implements AutoCloseable {
 
     /** The sink has frames of this epoch that this original lacks. It takes back those for which the sink vouches. */
     private void onLostFrames() throws IOException {
-        if (request.next() > control.expectedEnd()) { // otherwise the own end can prove the frames
+        if (request.next() > control.expectedEnd()
+                || control.state().hasEndOfPeer) { // otherwise the own end can prove the frames
             peer.alert(Alert.ROLLED_BACK);
         }
         final long end = Math.min(request.next(), peer.vouchedEnd(request.site()));

@@ -283,8 +283,10 @@ public final class SourceStream implements AutoCloseable {
 
     /** Notes that this original has had frames that it has lost. The writer stops until they are back. */
     void expectFrames(final ChainPosition end, final boolean hasMessages) throws IOException {
-        control.force(); // the alert keeps the repair from trusting that end
+
+        final long known = control.expectedEnd();
         control.update(state -> {
+            state.hasEndOfPeer |= end.sequence() > Math.max(state.end.sequence(), known);
             state.end = end.sequence() > state.end.sequence() ? end : state.end;
             if (hasMessages && !control.isContentDecided() && state.format.content == StreamContent.BYTES) {
                 state.format = SegmentFormat.PACKED_MESSAGES;

@@ -129,6 +129,32 @@ final class ReplicaTest {
     }
 
     @Test
+    void shouldLetARequestWaitWhileTheOriginalFetchesItsFramesFromThatSite() {
+        stopWriter();
+        final Neighbour complete = asking();
+        expectedEnd = end--;
+        assertTrue(step(complete).contains(new Effect.Apply(new SiteRole.Resume())));
+        state.apply(new SiteRole.Resume());
+        assertEquals(List.of(), step(complete));
+        assertNull(replica.refused());
+        end++;
+        assertEquals(
+                new Effect.Apply(new SiteRole.StopWriter("peer")),
+                step(complete).getFirst());
+    }
+
+    @Test
+    void shouldWaitForTheSuccessorIfAnotherSiteHasGotTheGrant() {
+        beginAttempt(Intent.SWITCHOVER);
+        final Neighbour handedOver = peer(true, end, null, grantAt(end, new UUID(3, 4)));
+        assertEquals(List.of(), step(handedOver));
+        seconds += 12;
+        assertTrue(assertInstanceOf(Effect.Refuse.class, step(handedOver).getFirst())
+                .reason()
+                .contains("another site"));
+    }
+
+    @Test
     void shouldResumeInsteadOfGrantingIfThePermissionIsWithdrawnMeanwhile() {
         stopWriter();
         facts.remove(MAY_PROMOTE);

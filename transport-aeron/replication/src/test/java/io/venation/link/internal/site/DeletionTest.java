@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,18 @@ final class DeletionTest {
         assertTrue(deletion.tryFinish());
         try (Stream<Path> left = Files.list(parent)) {
             assertEquals(List.of(), left.toList());
+        }
+    }
+
+    @Test
+    void shouldRemoveOnlyTheJournalsOfInterruptedDeletions(@TempDir final Path parent) throws Exception {
+        final Path stream = parent.resolve("orders");
+        Originals.open(stream, Kernels.select(), () -> 0).close();
+        new Deletion(stream, () -> 0).begin();
+        final Path foreign = Files.createDirectory(parent.resolve(".notes.deleted"));
+        Deletion.removeLeftovers(parent);
+        try (Stream<Path> left = Files.list(parent)) {
+            assertEquals(List.of(foreign), left.toList());
         }
     }
 }

@@ -296,8 +296,11 @@ final class Audit {
         }
         world.setAudit.requireAll(stream);
         for (Reign reign = last.reign; reign != null && !reign.isRolledBack; reign = reign.parent) {
-            // If a gap has given up all kept frames, the next message has no predecessor that leads to the deleted ones.
-            if (reign.safe != null && !stream.contains(reign.safe) && !(hasGap && reign.safe.frameEnd <= last.reign.host.holdings.state.first)) {
+            // If a gap has given up all kept frames, the next message has no predecessor that leads to the deleted
+            // ones.
+            if (reign.safe != null
+                    && !stream.contains(reign.safe)
+                    && !(hasGap && reign.safe.frameEnd <= last.reign.host.holdings.state.first)) {
                 world.fail(reign.safe + " was acknowledged by all sites, and is lost");
             }
             if (reign.mayLackMessages) {

@@ -299,6 +299,9 @@ final class Operator {
                         isForced ? "gap --force" : "gap",
                         process -> Gaps.record(process.directory, isForced, world.kernels, process.env.epochClock()));
         world.audit.hasGap |= isRecorded;
+        if (original.advice.removeIf(line -> line.contains("begin an epoch: venation link promote --force"))) {
+            promote(original, true);
+        }
         if (isRecorded && repairable != null) {
             world.fail(repairable);
         }

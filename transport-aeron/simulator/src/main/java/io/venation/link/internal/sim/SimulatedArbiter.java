@@ -1,11 +1,10 @@
 package io.venation.link.internal.sim;
 
-import io.venation.link.internal.arbiter.Generations;
-
 import io.venation.journal.internal.SiteState;
 import io.venation.link.internal.arbiter.Arbiter;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
+import io.venation.link.internal.arbiter.Generations;
 import io.venation.link.internal.site.ArbiterSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -158,7 +157,9 @@ final class SimulatedArbiter {
         final Row former = own.rowOf(own.value);
         final Row written = own.rowOf(next);
         own.value = next;
-        if (written == null ? Objects.equals(former, row) : Generations.admits(highestGeneration, written.generation())) {
+        if (written == null
+                ? Objects.equals(former, row)
+                : Generations.admits(highestGeneration, written.generation())) {
             row = written;
             highestGeneration = written == null ? highestGeneration : written.generation();
         }
@@ -255,7 +256,9 @@ final class SimulatedArbiter {
 
     private boolean hasSeenRow(final Host host) {
         final SiteState state = StoredState.read(host.disk, SecondStream.LIST);
-        return state != null && state.members != null && Generations.admits(row.generation(), state.members.generation());
+        return state != null
+                && state.members != null
+                && Generations.admits(row.generation(), state.members.generation());
     }
 
     private void move() {

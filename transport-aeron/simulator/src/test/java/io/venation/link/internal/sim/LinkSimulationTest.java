@@ -128,6 +128,29 @@ final class LinkSimulationTest {
         assertNull(run(seed).failure());
     }
 
+    /** The causes are a name that damage has changed into that of another peer, the request of a clone, and a clone with the end of a peer. */
+    @ParameterizedTest
+    @ValueSource(longs = {650_108_000_031_162L, 650_108_000_048_161L, 650_108_000_054_541L})
+    void shouldCountOnlyWhatEachSiteHasConfirmed(final long seed) {
+        assertNull(run(seed).failure());
+    }
+
+    @Test
+    void shouldRefuseALateRowThatLandsOnARestoredRecord() {
+        assertNull(run(650_108_000_032_809L).failure());
+    }
+
+    @Test
+    void shouldRewindWhileALaterListingIsNotCommitted() {
+        assertNull(run(650_108_000_050_528L).failure());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {650_108_000_050_032L, 650_108_000_050_914L})
+    void shouldRecordNoGapForFramesOfAPeer(final long seed) {
+        assertNull(run(seed).failure());
+    }
+
     @Test
     @Tag("slow")
     void shouldKeepGuaranteesWithFurtherSeeds() {

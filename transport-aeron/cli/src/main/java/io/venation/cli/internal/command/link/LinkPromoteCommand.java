@@ -91,7 +91,14 @@ public final class LinkPromoteCommand extends StorageCommand {
                     .filter(warning -> !warning.isEmpty())
                     .distinct()
                     .forEach(warning -> console().error("warning: " + warning));
-            promotions.keySet().forEach(journal -> print(journal, results.get(journal)));
+            // The site takes the other streams into a drill by itself.
+            final boolean beginsDrill = isDrill && results.values().stream().anyMatch(Answer.Promoted::isChanged);
+            promotions
+                    .keySet()
+                    .forEach(journal -> print(
+                            journal,
+                            results.get(journal),
+                            beginsDrill || results.get(journal).isChanged()));
         } finally {
             CloseHelper.quietCloseAll(promotions.values());
         }
@@ -115,7 +122,8 @@ public final class LinkPromoteCommand extends StorageCommand {
                 noteNs = System.nanoTime();
                 console()
                         .error("waiting for `venation link run` at this site. Unless it is catching up, check that"
-                                + " process and its disk: venation link status " + directory);
+                                + " process and its disk: venation link "
+                                + (promotions.containsKey(directory) ? "status " : "list ") + directory);
             }
             if (!Signals.pause(POLL_NS * Math.ceilDiv(promotions.size(), STREAMS_PER_POLL))) {
                 throw new CommandFailure(
@@ -138,11 +146,10 @@ public final class LinkPromoteCommand extends StorageCommand {
         }
     }
 
-    private void print(final Path journal, final Answer.Promoted result) {
+    private void print(final Path journal, final Answer.Promoted result, final boolean isChanged) {
         final String name = LinkProtocol.streamName(journal);
         final String prefix = journal.equals(directory) ? "" : name + ": ";
-        final boolean wasForced =
-                !isDrill && result.isChanged() && result.epoch().cause() == StreamEpoch.Cause.TAKE_OVER;
+        final boolean wasForced = !isDrill && isChanged && result.epoch().cause() == StreamEpoch.Cause.TAKE_OVER;
         if (wasForced) {
             console()
                     .error("warning: " + prefix
@@ -161,9 +168,9 @@ public final class LinkPromoteCommand extends StorageCommand {
                                                 name,
                                                 result.epoch().number(),
                                                 result.epoch().id(),
-                                                result.isChanged()),
+                                                isChanged),
                                         new Risks(wasForced, isAlone, result.missing(), result.warnings()))
-                                : prefix + "this site " + (result.isChanged() ? "is now" : "is already")
+                                : prefix + "this site " + (isChanged ? "is now" : "is already")
                                         + " the original" + (isDrill ? " of a drill" : "") + ", in epoch "
                                         + result.epoch().text());
     }

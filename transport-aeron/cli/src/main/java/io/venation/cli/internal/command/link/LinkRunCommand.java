@@ -53,7 +53,7 @@ public final class LinkRunCommand extends SiteCommand {
             names = "--all-in",
             paramLabel = "PARENT",
             description =
-                    "Also run each subdirectory of PARENT as a stream. A new subdirectory adds a stream without a restart.")
+                    "Also run each subdirectory of PARENT as a stream. To add a stream without a restart, run `link create PARENT/NAME`.")
     private Path parent;
 
     @Option(
