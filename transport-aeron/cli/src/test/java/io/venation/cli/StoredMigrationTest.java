@@ -130,7 +130,7 @@ final class StoredMigrationTest {
         migrate(disk.mount());
         assertEquals(expected, read(disk), context);
         for (final String name : StateFiles.NAMES) {
-            assertEquals(3, disk.read(DIRECTORY + "/" + name)[VERSION_OFFSET], context);
+            assertEquals(4, disk.read(DIRECTORY + "/" + name)[VERSION_OFFSET], context);
         }
         assertFalse(disk.exists(DIRECTORY + "/history"), context);
         assertEquals(

@@ -29,6 +29,7 @@ final class SharedMapping {
     }
 
     /** Returns the memory, which is valid until the matching {@link #release}. */
+    @SuppressWarnings("MustBeClosedChecker") // the last release closes the arena
     synchronized MemorySegment acquire(final FileChannel channel, final FileChannel.MapMode mode, final long length)
             throws IOException {
         if (userCount == 0) {

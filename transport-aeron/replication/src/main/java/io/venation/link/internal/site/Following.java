@@ -308,7 +308,7 @@ final class Following {
     }
 
     /** Ends the lane. Returns a step for any thread, which first releases the journal of that lane. */
-    StreamContext.Step afterLane(final StreamContext.Step step) {
+    Step afterLane(final Step step) {
         final FrameJournal journal = endLane();
         return () -> {
             CloseHelper.quietClose(journal);

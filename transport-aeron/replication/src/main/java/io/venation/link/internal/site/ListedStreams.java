@@ -30,7 +30,7 @@ final class ListedStreams {
     private static final long REST_NS = TimeUnit.SECONDS.toNanos(5);
 
     @FunctionalInterface
-    private interface Step {
+    private interface SeatStep {
         void run(SiteStream stream, StreamSeat seat) throws IOException;
     }
 
@@ -79,7 +79,7 @@ final class ListedStreams {
         return seatOf(name) == null || seatOf(name).listing() == null ? null : seatOf(name);
     }
 
-    private void forEach(final Step step) {
+    private void forEach(final SeatStep step) {
         for (final SiteStream stream : streams.all()) {
             if (stream.seat() instanceof StreamSeat seat) {
                 stream.attempt(() -> step.run(stream, seat));
@@ -231,7 +231,7 @@ final class ListedStreams {
             final boolean invites,
             final boolean keepsAwaiting,
             final String cause) {
-        final Map<SiteStream, StreamContext.Step> writes = new LinkedHashMap<>();
+        final Map<SiteStream, Step> writes = new LinkedHashMap<>();
         final List<SiteStream> elected = new ArrayList<>();
         forEach((stream, seat) -> {
             if (writes.size() == WRITE_LIMIT) {

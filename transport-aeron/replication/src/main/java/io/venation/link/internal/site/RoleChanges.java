@@ -29,7 +29,6 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -163,7 +162,7 @@ final class RoleChanges implements AutoCloseable {
     }
 
     /** Takes the steps that the replica wants, and then continues the decision. */
-    void decide(final List<Heard> heard, final long nowNs, final StreamContext.Step then) throws IOException {
+    void decide(final List<Heard> heard, final long nowNs, final Step then) throws IOException {
         if (++stepCount > STEP_LIMIT
                 || !stream.replica.needsSituation(
                         control().state(), heard.stream().map(Heard::report).toList())) {
@@ -174,19 +173,19 @@ final class RoleChanges implements AutoCloseable {
             canvass.appendFetched();
         }
         watched = watch(); // before the other facts, so that no later change is missed
-        final Map<Neighbour, Heard> neighbours = new IdentityHashMap<>();
+        final IdentityHashMap<Neighbour, Heard> neighbours = new IdentityHashMap<>();
         final List<Neighbour> described = new ArrayList<>();
         for (final Heard each : heard) {
             described.add(describe(each));
             neighbours.put(described.getLast(), each);
         }
         final List<Effect> effects = stream.replica.step(new Event.Situation(nowNs, own(), described, surroundings()));
-        final StreamContext.Step all = () -> {
+        final Step all = () -> {
             for (final Effect effect : effects) {
                 run(effect, neighbours);
             }
         };
-        final StreamContext.Step next = effects.isEmpty() || stream.replica.isFetching()
+        final Step next = effects.isEmpty() || stream.replica.isFetching()
                 ? then
                 : () -> {
                     update(nowNs);
@@ -276,7 +275,7 @@ final class RoleChanges implements AutoCloseable {
                         .collect(Collectors.joining()));
     }
 
-    private void run(final Effect effect, final Map<Neighbour, Heard> neighbours) throws IOException {
+    private void run(final Effect effect, final IdentityHashMap<Neighbour, Heard> neighbours) throws IOException {
         switch (effect) {
             case Effect.Log(String line) -> stream.log(line);
             case Effect.Apply(SiteRole.Event event) -> control().update(state -> state.apply(event));

@@ -1,6 +1,7 @@
 package io.venation.link.internal.site;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -25,11 +26,15 @@ final class SideBySide implements AutoCloseable {
     /** The connections need a turn after so many. */
     private static final int FULL_COUNT = 64;
 
-    private record Job(StreamContext.Step step, Consumer<StreamContext.Step> then) {}
+    private record Job(Step step, Consumer<Step> then) {}
 
     private final Consumer<String> log;
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
     private final List<Job> jobs = new ArrayList<>();
+
+    /** An error in one of these leaves the others for the next {@link #run}, because they can have open journals. */
+    private final Queue<Job> due = new ArrayDeque<>();
+
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREAD_COUNT,
             THREAD_COUNT,
@@ -55,7 +60,7 @@ final class SideBySide implements AutoCloseable {
     }
 
     /** Adds the only step of a stream. The thread of the site then continues with its outcome, which throws the error of the step. */
-    void add(final StreamContext.Step step, final Consumer<StreamContext.Step> then) {
+    void add(final Step step, final Consumer<Step> then) {
         jobs.add(new Job(step, then));
     }
 
@@ -65,35 +70,34 @@ final class SideBySide implements AutoCloseable {
 
     /** Runs all steps, and those that they lead to. Allocates nothing without one. */
     void run() {
-        while (!jobs.isEmpty()) {
-            final List<Job> taken = List.copyOf(jobs);
-            jobs.clear();
-            if (taken.size() < LEAST_COUNT) {
-                taken.forEach(job -> job.then().accept(job.step()));
-            } else {
-                runInThreads(taken);
+        while (!due.isEmpty() || !jobs.isEmpty()) {
+            if (due.isEmpty()) {
+                due.addAll(jobs.size() < LEAST_COUNT ? jobs : runInThreads());
+                jobs.clear();
+                for (String line = lines.poll(); line != null; line = lines.poll()) {
+                    log.accept(line);
+                }
             }
+            final Job job = due.remove();
+            job.then().accept(job.step());
         }
     }
 
-    private void runInThreads(final List<Job> taken) {
+    /** Returns the jobs with their outcomes in place of their steps. */
+    private List<Job> runInThreads() {
         isRunning = true;
-        final List<StreamContext.Step> outcomes = taken.stream()
-                .map(job -> CompletableFuture.supplyAsync(() -> outcomeOf(job.step()), threads))
-                .toList()
-                .stream()
-                .map(CompletableFuture::join)
-                .toList();
-        isRunning = false;
-        for (String line = lines.poll(); line != null; line = lines.poll()) {
-            log.accept(line);
-        }
-        for (int i = 0; i < taken.size(); i++) {
-            taken.get(i).then().accept(outcomes.get(i));
+        try {
+            final List<CompletableFuture<Job>> results = jobs.stream()
+                    .map(job ->
+                            CompletableFuture.supplyAsync(() -> new Job(outcomeOf(job.step()), job.then()), threads))
+                    .toList();
+            return results.stream().map(CompletableFuture::join).toList();
+        } finally {
+            isRunning = false;
         }
     }
 
-    private static StreamContext.Step outcomeOf(final StreamContext.Step step) {
+    private static Step outcomeOf(final Step step) {
         try {
             step.run();
             return () -> {};

@@ -167,6 +167,7 @@ public final class SiteStreams implements ReportExchange.Reporter, AutoCloseable
     }
 
     private int decide(final long nowNs) {
+        site.steps.run(); // an error can have ended the last turn
         if (nowNs - listedNs >= LISTING_NS) {
             mayCreateFirstStream = links.isEmpty() || ownership.mayBegin();
             unconnectedPeers = findUnconnectedPeers();

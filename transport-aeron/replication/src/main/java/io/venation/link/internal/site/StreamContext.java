@@ -18,10 +18,6 @@ import java.util.UUID;
 
 /** Contains what the parts of one stream know: its journal, the reports of its peers, and the steps that it may take. One thread. */
 abstract class StreamContext {
-    @FunctionalInterface
-    interface Step {
-        void run() throws IOException;
-    }
 
     final SiteContext site;
     final String name;

@@ -373,7 +373,7 @@ final class StreamSeat extends Seat {
     }
 
     /** Returns the write that gives the writers their set, if one is needed. Any thread can run it. */
-    Optional<StreamContext.Step> store(final Members.Health health, final boolean keepsAwaiting) {
+    Optional<Step> store(final Members.Health health, final boolean keepsAwaiting) {
         final SiteState state = control.state();
         final Members known = ownMembers();
         final Members set =

@@ -47,4 +47,23 @@ class SideBySideTest {
                         .toList(),
                 events);
     }
+
+    @Test
+    void shouldContinueTheOtherStreamsAfterAnError() {
+        final List<Integer> continued = new ArrayList<>();
+        try (SideBySide steps = new SideBySide(_ -> {})) {
+            for (int i = 0; i < COUNT; i++) {
+                final int index = i;
+                steps.add(() -> {}, _ -> {
+                    if (index == 1) {
+                        throw new InternalError("a mapped file was truncated");
+                    }
+                    continued.add(index);
+                });
+            }
+            assertThrows(InternalError.class, steps::run);
+            steps.run();
+        }
+        assertEquals(List.of(0, 2, 3, 4, 5, 6, 7), continued);
+    }
 }

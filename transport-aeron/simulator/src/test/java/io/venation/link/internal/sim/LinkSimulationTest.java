@@ -286,7 +286,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.batch.RefusedBatch",
                         "before(",
                         code -> code.aconst_null().areturn())
-                .assertFound(21, "must be repeated", LinkFault.FULL_DISK);
+                .assertFound(65, "must be repeated", LinkFault.FULL_DISK);
     }
 
     @Test
@@ -302,7 +302,7 @@ final class LinkSimulationTest {
     @Tag("slow")
     void shouldFindControlFileThatHidesMessages() throws ReflectiveOperationException {
         new PlantedBug("io.venation.journal.JournalControl", "findEnd(", CodeBuilder::return_)
-                .assertFound(118, "without an error");
+                .assertFound(167, "without an error");
     }
 
     @Test
@@ -399,7 +399,7 @@ final class LinkSimulationTest {
                         "io.venation.journal.internal.Expiry",
                         "hides(",
                         code -> code.loadConstant(0).ireturn())
-                .assertFound(140, "after its expiry", LinkFault.RETENTION);
+                .assertFound(146, "after its expiry", LinkFault.RETENTION);
     }
 
     /** Each method decides on one rule between sites, and gets a constant result. */
@@ -408,8 +408,8 @@ final class LinkSimulationTest {
     @CsvSource({
         "link.internal.peer.Follower, hasAwaitedFrames(, true, 839, is acknowledged with replicated=",
         "journal.internal.PeerStatus, sharesIdentity(, false, 289, is acknowledged with replicated=",
-        "link.internal.peer.Peer, mayPromote(, true, 306, a read-only site has moved",
-        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 478, records a gap",
+        "link.internal.peer.Peer, mayPromote(, true, 324, a read-only site has moved",
+        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 539, records a gap",
         "journal.internal.SharedPosition, hasPassed(, false, 333, moves the shared consumer"
     })
     void shouldFindBrokenRule(
@@ -431,7 +431,7 @@ final class LinkSimulationTest {
                         "warnings(",
                         code -> code.invokestatic(list, "of", MethodTypeDesc.of(list), true)
                                 .areturn())
-                .assertFound(398, "does not name that site");
+                .assertFound(593, "does not name that site");
     }
 
     @Test
@@ -441,7 +441,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.site.Losses",
                         "describe(",
                         code -> code.loadConstant("").areturn())
-                .assertFound(19_553, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
+                .assertFound(25_030, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
     }
 
     @Test
@@ -451,7 +451,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.wire.Provenance",
                         "endFor(",
                         code -> code.loadConstant(Long.MAX_VALUE).lreturn())
-                .assertFound(8_740, "a read-only site has added", LinkFault.PERMISSIONS);
+                .assertFound(11_700, "a read-only site has added", LinkFault.PERMISSIONS);
     }
 
     @Test
@@ -461,6 +461,6 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.replica.Attempt",
                         "whereabouts(",
                         code -> code.loadConstant("").areturn())
-                .assertFound(2_830, "has stepped down", LinkFault.OUTAGES, LinkFault.FAILOVER);
+                .assertFound(3_077, "has stepped down", LinkFault.OUTAGES, LinkFault.FAILOVER);
     }
 }

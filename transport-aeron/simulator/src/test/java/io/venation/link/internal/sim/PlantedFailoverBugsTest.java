@@ -13,7 +13,7 @@ final class PlantedFailoverBugsTest {
 
     /** The bugs are: a read ends the wait for a site, any copy takes over, and a site is admitted before it has caught up. */
     @ParameterizedTest
-    @CsvSource({"GroupSeat, mayStopAwaiting(, 857", "GroupSeat, isMember(, 1657", "StreamSeat, hasCaughtUp(, 1563"})
+    @CsvSource({"GroupSeat, mayStopAwaiting(, 1409", "GroupSeat, isMember(, 1657", "StreamSeat, hasCaughtUp(, 2662"})
     void shouldFindConditionThatAlwaysHolds(final String type, final String method, final long seed)
             throws ReflectiveOperationException {
         new PlantedBug(SITE + type, method, code -> code.iconst_1().ireturn())
@@ -26,7 +26,7 @@ final class PlantedFailoverBugsTest {
                         SITE + "StreamSeat",
                         "hasAdmitted(",
                         code -> code.iconst_1().ireturn())
-                .assertFound(63, BROKEN, LinkFault.ARBITER);
+                .assertFound(120, BROKEN, LinkFault.ARBITER);
     }
 
     @Test
@@ -35,7 +35,7 @@ final class PlantedFailoverBugsTest {
                         "io.venation.link.internal.site.DiskProbe",
                         "isFailing(",
                         code -> code.iconst_0().ireturn())
-                .assertFound(284, "its disk is dead", LinkFault.DEAD_DISK);
+                .assertFound(637, "its disk is dead", LinkFault.DEAD_DISK);
     }
 
     @Test
