@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -12,8 +13,7 @@ public final class SegmentFiles {
     public static final String PREFIX = "frames-";
     public static final String PENDING_PREFIX = "pending-";
     public static final String HEADS_PREFIX = "heads-";
-    private static final int DIGIT_COUNT = 16;
-    private static final Pattern NUMBER = Pattern.compile("\\d{" + DIGIT_COUNT + "}");
+    private static final Pattern NUMBER = Pattern.compile("\\d{16}");
 
     private SegmentFiles() {}
 
@@ -27,8 +27,7 @@ public final class SegmentFiles {
     }
 
     public static Path path(final Path directory, final String prefix, final long number) {
-        final String digits = Long.toString(number);
-        return directory.resolve(prefix + "0".repeat(Math.max(0, DIGIT_COUNT - digits.length())) + digits);
+        return directory.resolve(prefix + String.format(Locale.ROOT, "%016d", number));
     }
 
     /**

@@ -111,10 +111,11 @@ public final class ControlMap implements AutoCloseable {
     private final Object fileKey;
 
     /** Maps a file, or copies one that is too short or null. */
-    private ControlMap(final Path directory, final FileChannel channel, final boolean isWritable) throws IOException {
+    private ControlMap(final Path directory, final FileChannel channel, final Object key, final boolean isWritable)
+            throws IOException {
         this.directory = directory;
         if (channel != null && channel.size() >= LENGTH) {
-            fileKey = StoreFiles.fileKey(directory.resolve(NAME));
+            fileKey = key;
             mapping = SharedMapping.of(directory, fileKey, isWritable);
             memory = mapping.acquire(
                     channel, isWritable ? FileChannel.MapMode.READ_WRITE : FileChannel.MapMode.READ_ONLY, LENGTH);
@@ -139,10 +140,14 @@ public final class ControlMap implements AutoCloseable {
     public static ControlMap open(final Path directory) throws IOException {
         synchronized (MONITORS.of(directory)) {
             final boolean isWritable = Files.isWritable(directory.resolve(NAME));
-            try (FileChannel channel = StoreFiles.openExisting(directory.resolve(NAME), isWritable)) {
-                return new ControlMap(directory, channel, isWritable);
+            try {
+                // Read the key first, so that a replaced file is never shared under the key of its successor.
+                final Object key = StoreFiles.fileKey(directory.resolve(NAME));
+                try (FileChannel channel = StoreFiles.openExisting(directory.resolve(NAME), isWritable)) {
+                    return new ControlMap(directory, channel, key, isWritable);
+                }
             } catch (final NoSuchFileException _) {
-                return new ControlMap(directory, null, false);
+                return new ControlMap(directory, null, null, false);
             }
         }
     }

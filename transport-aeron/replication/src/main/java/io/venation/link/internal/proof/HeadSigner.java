@@ -401,8 +401,7 @@ public final class HeadSigner implements AutoCloseable {
     private void sign() throws IOException {
         final NodeKey key = keys.key();
         final boolean isComplete = tree.end() == segment.segmentFrames();
-        // A drill can have begun since the start of the segment, and its frames must not pass for those of the real
-        // stream.
+        // A drill can begin within a segment. Its frames must not be signed as those of the real stream.
         final SegmentHeader header = new SegmentHeader(
                 control.state().streamId(),
                 segment.suite(),

@@ -186,10 +186,9 @@ final class Failback {
             final boolean isDamaged =
                     own == null && answer.isKept() == BooleanType.T && relation() != Lineage.Relation.SAME;
 
-            // The source may lack the frames that a repair needs, so the rewind must remove the damage. Beyond the
-            // start of another
-            // epoch, an unknown head counts as different too, or damage there would keep this site from repairing
-            // earlier frames.
+            // The source may lack the frames that a repair needs, so the rewind must remove the damage.
+            // After the fork, an unknown head also counts as different. Otherwise damage at the source
+            // would keep this site from connecting, and so from repairing the earlier frames there.
             if (isDamaged || (own == null && isLowEqual && low >= likelyFork)) {
                 high = requested;
             } else if (own == null || own.equals(LinkProtocol.digest(answer::getChainHead))) {
