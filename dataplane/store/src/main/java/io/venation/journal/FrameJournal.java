@@ -714,13 +714,12 @@ public final class FrameJournal implements AutoCloseable {
      */
     public void check() throws IOException {
         synchronized (changeLock) {
-            if (!isClosed) {
-                control.checkHints();
+            if (lock != null) {
                 requireUsable();
                 StoreFiles.requireInPlace(directory.resolve(StoreLock.NAME), lockKey);
                 segments.requireInPlace();
-                control.file.restore();
-                if (SegmentDraft.isSubmitted(directory, control.generation())) {
+                control.checkHints();
+                if (!isClosed && SegmentDraft.isSubmitted(directory, control.generation())) {
                     synchronized (appendLock) {
                         force();
                         installRepair(control.written(), control.written());

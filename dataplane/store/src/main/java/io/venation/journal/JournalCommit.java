@@ -73,14 +73,12 @@ public final class JournalCommit implements Agent {
                 if (journal.force() > 0) {
                     onDurable.run();
                 }
+                check(nowNs);
                 failure = null;
                 return holds.test(nowNs) ? 0 : stop();
             }
             final long frameCount = nowNs - retainedNs >= RETENTION_INTERVAL_NS ? forceAndRetain(nowNs) : force();
-            if (nowNs - checkedNs >= CHECK_NS) {
-                journal.check();
-                checkedNs = nowNs;
-            }
+            check(nowNs);
             failure = null;
             return frameCount > 0 ? 1 : 0;
         } catch (final StoreException e) { // no retry brings a file or a frame back
@@ -90,6 +88,13 @@ public final class JournalCommit implements Agent {
             failure = e;
             failedNs = nowNs;
             return 0;
+        }
+    }
+
+    private void check(final long nowNs) throws IOException {
+        if (nowNs - checkedNs >= CHECK_NS) {
+            journal.check();
+            checkedNs = nowNs;
         }
     }
 

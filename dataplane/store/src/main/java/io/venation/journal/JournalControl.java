@@ -200,10 +200,11 @@ public final class JournalControl implements JournalView, AutoCloseable {
         hints.awaitsPeers(awaits);
     }
 
-    /** Repairs the files of the state, and the length of this one. Call it about once a second. */
+    /** Repairs the length of this file, the positions that this object has set, and the files of the state. Call it about once a second. */
     public void checkHints() throws IOException {
         requireInPlace();
         ControlMap.allocate(directory);
+        file.restore(); // before any step that needs a working disk
         keeper.repair();
     }
 

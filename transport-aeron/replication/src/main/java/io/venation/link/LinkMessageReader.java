@@ -277,7 +277,8 @@ public final class LinkMessageReader implements AutoCloseable {
     /** Until its next frame arrives, such a journal cannot show that it still has any message that a reader waits for. */
     private boolean hasGivenUpAllFrames() {
         final long first = control().first();
-        return first > control().header().firstSequence() && first >= control().written();
+        return first > control().header().firstSequence()
+                && first >= frames.limit().storedEnd();
     }
 
     private int fetch() throws IOException {

@@ -70,8 +70,8 @@ public final class GapRecorder implements AutoCloseable {
                 first == control.header().firstSequence() ? control.header().chainHead() : reader.chainHead(first);
         final ChainPosition start = new ChainPosition(first, Objects.requireNonNullElse(known, SegmentHeader.NO_HEAD));
         final ChainPosition recorded = check.after(first, false);
-        final boolean keepsReceipts = recorded.chainHead().equals(reader.chainHead(start, recorded.sequence()))
-                && lost.stream().noneMatch(sequence -> control.state().gaps.bridges(sequence, sequence + 1));
+        final boolean keepsReceipts =
+                recorded.chainHead().equals(reader.chainHead(start, recorded.sequence())) && haveReceipts(lost);
         record(
                 lost,
                 keepsReceipts ? null : recorded,
@@ -80,6 +80,18 @@ public final class GapRecorder implements AutoCloseable {
             Files.deleteIfExists(SegmentFiles.headsPath(directory, first));
         }
         rewrite(start, lost, keepsReceipts);
+    }
+
+    /** A recovery can have computed the recorded head from erased receipts, which no site would accept. */
+    private boolean haveReceipts(final List<Long> lost) throws IOException {
+        for (final long sequence : lost) {
+            if (control.state().gaps.bridges(sequence, sequence + 1)
+                    || reader.readReceipts(sequence, sequence + 1) != 1
+                    || OffHeap.isZero(reader.receipts() + ReceiptLayout.DIGEST_OFFSET, ReceiptLayout.DIGEST_LENGTH)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** @param broken the position from which on the chain is wrong even without the lost frames, or {@link #NONE}. */

@@ -44,7 +44,7 @@ public final class ReadLimit {
     }
 
     /** Returns the same end without regard to the watermark. */
-    long storedEnd() {
+    public long storedEnd() {
         return readsOnlyDurable ? control.durable() : control.readable();
     }
 

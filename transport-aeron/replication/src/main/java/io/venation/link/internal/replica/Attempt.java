@@ -225,6 +225,13 @@ final class Attempt {
                         original,
                         name + " has other frames than this site, as after a restore. To give those up, add --force");
             }
+            if (!isAsking() && progress > 0 && progress == now.own().state().first) {
+                return Optional.of(new Obstacle(
+                        "this site has no frame before frame " + progress
+                                + ", so the number of the next message is unknown. Let it copy a frame first, or promote another site",
+                        Optional.of(name),
+                        false));
+            }
             stage = Stage.ASKING;
         }
         return isStalled(now) ? ofStall(original) : Optional.empty();

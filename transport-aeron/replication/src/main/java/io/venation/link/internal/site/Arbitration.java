@@ -1,6 +1,7 @@
 package io.venation.link.internal.site;
 
 import io.venation.frame.internal.PrintableText;
+import io.venation.journal.FrameJournal;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
@@ -9,10 +10,12 @@ import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.SiteView;
 import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
+import io.venation.link.internal.arbiter.FormerRecord;
 import io.venation.link.internal.arbiter.RecordClient;
 import io.venation.link.internal.request.Order;
 import io.venation.link.internal.request.Reply;
 import io.venation.link.internal.wire.Report;
+import io.venation.link.internal.wire.ReportExchange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -172,19 +175,26 @@ final class Arbitration extends Together {
                         && !list.listings().isEmpty();
     }
 
-    /** A peer that is not in this epoch of the list can be the former owner, and can have created the stream since its report. */
     @Override
     public boolean precedes(final String name, final Report peer) {
-        if (isList(name)) {
-            return migrates || super.precedes(name, peer);
-        }
+        return isList(name) ? migrates || super.precedes(name, peer) : isOwner();
+    }
+
+    @Override
+    public boolean isBehind(final ReportExchange peer) {
+        final Report report = peer.received(StreamList.NAME);
         return isOwner()
-                && site.exchanges.stream()
-                        .filter(exchange -> peer.equals(exchange.received(name)))
-                        .map(exchange -> exchange.received(StreamList.NAME))
-                        .allMatch(report -> report == null
-                                || report.journal() == null
-                                || report.journal().lineage().contains(seat().epochId()));
+                && report != null
+                && report.journal() != null
+                && !report.journal().lineage().contains(seat().epochId());
+    }
+
+    @Override
+    public Optional<UUID> formerEpoch(final String name) {
+        return Optional.ofNullable(client.record())
+                .map(ArbiterRecord::former)
+                .map(former -> former.rows().get(name))
+                .map(FormerRecord.Row::epochId);
     }
 
     @Override
@@ -209,15 +219,20 @@ final class Arbitration extends Together {
     }
 
     @Override
-    public boolean isVoid(final String name) {
+    public boolean isVoid(final String name) throws IOException {
         final StreamSeat seat = listed.seatOf(name);
         return seat != null
                 && seat.isBlank()
-                && (isForeign(name, seat.streamId()) || (!isOwner() && hasDeletedName(name)));
+                && (isForeign(name, seat.streamId()) || (hasDeletedName(name) && !(isOwner() && isOwnWork(seat))));
+    }
+
+    /** Returns whether this process has created a stream, or a writer has it open. */
+    private static boolean isOwnWork(final StreamSeat seat) throws IOException {
+        return seat.streamId().equals(seat.stream.createdId) || FrameJournal.hasWriter(seat.stream.directory);
     }
 
     @Override
-    boolean hasDeletedName(final String name) {
+    public boolean hasDeletedName(final String name) {
         return list != null && list.isDeletedName(name);
     }
 

@@ -4,6 +4,7 @@ import io.venation.link.internal.request.Answer;
 import io.venation.link.internal.request.Order;
 import io.venation.link.internal.request.Reply;
 import io.venation.link.internal.wire.Report;
+import io.venation.link.internal.wire.ReportExchange;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
@@ -68,6 +69,21 @@ interface Group {
         return false;
     }
 
+    /** Returns whether a peer can be a former owner, so that it can have created a stream since its last report. */
+    default boolean isBehind(final ReportExchange peer) {
+        return false;
+    }
+
+    /** Returns the epoch that a record of an earlier release names for a stream. */
+    default Optional<UUID> formerEpoch(final String name) {
+        return Optional.empty();
+    }
+
+    /** Returns whether a stream of this name was deleted, and no other one is listed. An empty one is then from a former owner. */
+    default boolean hasDeletedName(final String name) {
+        return false;
+    }
+
     default boolean isDeleted(final UUID streamId) {
         return false;
     }
@@ -78,7 +94,7 @@ interface Group {
     }
 
     /** Returns whether a stream is empty, and was created by a site that no longer was the owner. */
-    default boolean isVoid(final String name) {
+    default boolean isVoid(final String name) throws IOException {
         return false;
     }
 

@@ -51,6 +51,9 @@ final class GroupSeat extends Seat {
     /** Whether the arbiter or the set has shown, since the journal was opened, that no other site has taken over. */
     private boolean isConfirmed;
 
+    /** The start of the series that this original has begun in its present epoch and process, or 0. */
+    private long ownSeries;
+
     private UUID joiningEpoch;
 
     /** When this site has last led as recorded, or has heard a site that does. */
@@ -159,6 +162,7 @@ final class GroupSeat extends Seat {
         if (!leads() || !epochId().equals(joiningEpoch)) {
             servedNs = leads() && joiningEpoch != null ? nowNs : servedNs; // it needs time to record a new epoch
             joining.clear();
+            ownSeries = 0;
             joiningEpoch = epochId();
         }
         isConfirmed = isConfirmed || !leads() || isRecorded() || isFollowedBySet();
@@ -208,14 +212,22 @@ final class GroupSeat extends Seat {
         return Generations.isOfRow(heardGeneration) && !Generations.admits(heardGeneration, generation());
     }
 
-    /** Returns the generation to store. An original without a current row begins a series above all rows that any site knows. */
+    /**
+     * Returns the generation to store. An original without a current row begins a series above all that any site knows. It uses no series
+     * of another epoch or process, because a request of that one can still land at another arbiter.
+     */
     private long highestGeneration(final boolean hasAnswer) {
         final long known = Math.max(generation(), Generations.startOf(heardGeneration));
         if (row != null && Generations.admits(known, row.generation())) {
             return row.generation();
         }
         final long highest = Math.max(known, heardGeneration);
-        return hasAnswer && leads() && Generations.isOfRow(highest) ? Generations.nextStart(highest) : known;
+        if (hasAnswer
+                && leads()
+                && (Generations.isOfRow(highest) || (highest != ownSeries && isUndisputed((_, _) -> true)))) {
+            ownSeries = Generations.nextStart(highest);
+        }
+        return Math.max(known, ownSeries);
     }
 
     /** Returns for how long the list has had no working original, as far as this site can tell. */
@@ -380,7 +392,7 @@ final class GroupSeat extends Seat {
     private boolean refusesEarlierRows(final Link link, final Report report) {
         return !report.inquiry().hasArbiter()
                 || !stream.site.env.trust().mayPromote(link.peer(), stream.name)
-                || (report.inquiry().generation() == generation() && !Generations.isOfRow(generation()));
+                || (report.inquiry().generation() == ownSeries && generation() == ownSeries);
     }
 
     private Row nextRow(final UUID epochId, final long position, final List<Long> members) {

@@ -101,7 +101,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
     }
 
     private Optional<UUID> recordedEpoch() {
-        return Optional.ofNullable(seat()).map(Seat::namedEpoch);
+        return Optional.ofNullable(seat()).map(Seat::namedEpoch).or(() -> site.group.formerEpoch(name));
     }
 
     /** Ends the lane. Returns a step for any thread, which first releases the journal of that lane. */

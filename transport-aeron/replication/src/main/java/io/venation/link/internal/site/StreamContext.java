@@ -123,15 +123,25 @@ abstract class StreamContext {
         return exchange == null ? null : reportOf(exchange);
     }
 
-    /** A peer that still has a deleted stream of this name counts as empty. So does one with a foreign stream, for a new copy. */
-    final Report reportOf(final ReportExchange exchange) {
+    /**
+     * A peer that still has a deleted stream of this name counts as empty. So does one with a foreign stream, for a new copy. An empty
+     * peer that can be a former owner counts as silent.
+     */
+    Report reportOf(final ReportExchange exchange) {
         final Report other = exchange.received(name);
-        return other != null
-                        && other.journal() != null
-                        && (served == null
-                                ? site.group.isForeign(name, other.journal().streamId())
-                                : site.group.isDeleted(other.journal().streamId()))
-                ? Report.of(other.site(), Report.Kind.NOTHING)
-                : other;
+        if (other != null && other.journal() != null && !isStray(other.journal())) {
+            return other;
+        }
+        if (other == null || (served == null && site.group.isBehind(exchange))) {
+            return null;
+        }
+        return other.journal() == null ? other : Report.of(other.site(), Report.Kind.NOTHING);
+    }
+
+    private boolean isStray(final Report.Journal other) {
+        return served == null
+                ? site.group.isForeign(name, other.streamId())
+                        || (other.durable() == 0 && site.group.hasDeletedName(name))
+                : site.group.isDeleted(other.streamId());
     }
 }

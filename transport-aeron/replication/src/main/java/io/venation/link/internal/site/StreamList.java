@@ -229,9 +229,9 @@ public final class StreamList implements AutoCloseable {
         return deleted.getOrDefault(streamId, Long.MAX_VALUE) < committedEnd;
     }
 
-    /** Returns whether a committed deletion has named a stream, and the list has none of that name now. */
+    /** Returns whether a committed deletion has named a stream, and no stream of that name has a listing now. */
     boolean isDeletedName(final String name) {
-        return deletedNames.getOrDefault(name, Long.MAX_VALUE) < committedEnd && !names.containsKey(name);
+        return deletedNames.getOrDefault(name, Long.MAX_VALUE) < committedEnd && !listings.containsKey(name);
     }
 
     boolean hasDeletion(final UUID streamId) {

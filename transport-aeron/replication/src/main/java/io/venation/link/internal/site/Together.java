@@ -297,11 +297,6 @@ class Together implements Ownership {
         return names;
     }
 
-    /** Returns whether an empty stream of this name, which a former owner has created, must not come back. */
-    boolean hasDeletedName(final String name) {
-        return false;
-    }
-
     /** A site without {@code --together} keeps its streams. */
     private boolean isPartner(final Report report) {
         return report.journal() != null
@@ -313,9 +308,16 @@ class Together implements Ownership {
         return stream.streamId() != null
                 && !stream.isWritable()
                 && site.links.stream()
+                        .filter(link -> !leadsList(link))
                         .map(stream::reportOf)
                         .filter(Objects::nonNull)
                         .anyMatch(this::isPartner);
+    }
+
+    /** Two sites that both lead the list would take the streams from each other for ever. */
+    private boolean leadsList(final Link link) {
+        final Report report = streams.get(StreamList.NAME).reportOf(link);
+        return report != null && report.journal() != null && report.journal().isOriginal();
     }
 
     @Override

@@ -142,7 +142,7 @@ final class Damage {
             return false;
         }
         final boolean needsOpening = lastMs > 0 && isControl != wasControl;
-        if (needsOpening && world.nowMs() - lastMs < REPAIR_MS) {
+        if (needsOpening && world.nowMs() < Math.max(lastMs + REPAIR_MS, host.holdings.hiddenUntilMs)) {
             return false;
         }
         if ((needsOpening || host.hasLostPower)
@@ -156,11 +156,22 @@ final class Damage {
         host.hasLostPower = false;
         wasControl = isControl;
         unrecordedEnd = isControl ? 0 : Math.max(unrecordedEnd, writtenEnd(file));
+        if (!isControl && hasUnforcedFrames()) {
+            host.unrecordedEnd = unrecordedEnd;
+        }
         lastMs = world.nowMs();
         if (isControl && host.isLocked()) {
             host.holdings.hiddenUntilMs = lastMs + REPAIR_MS + (disk.failsForces() ? Faults.FORCES_MS : 0);
         }
         return true;
+    }
+
+    private boolean hasUnforcedFrames() {
+        try (JournalControl control = JournalControl.openAsItIs(host.directory())) {
+            return control.durable() < control.written();
+        } catch (final IOException _) {
+            return false;
+        }
     }
 
     private boolean isIntact(final String idFile) {

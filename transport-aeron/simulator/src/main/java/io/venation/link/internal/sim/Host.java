@@ -72,6 +72,12 @@ final class Host {
     /** Whether the control file can be older than the segments. */
     boolean hasLostPower;
 
+    /**
+     * The end of frames that were damaged before their force. Until the state has it, a loss of power spares the control file, because the
+     * guarantees exclude the loss of both.
+     */
+    long unrecordedEnd;
+
     /** When its file system has died; {@link Long#MAX_VALUE} while it works. */
     long diskDiedMs = Long.MAX_VALUE;
 
@@ -160,6 +166,9 @@ final class Host {
 
     void losePower() {
         running(Program.class).forEach(Program::kill);
+        if (holdings.state != null && holdings.state.end.sequence() < unrecordedEnd) {
+            disk.writeBack();
+        }
         disk.losePower();
         observer = disk.mount();
         bootMs = world.nowMs() - 1_000;

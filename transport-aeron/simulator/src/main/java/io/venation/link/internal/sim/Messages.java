@@ -147,7 +147,9 @@ final class Messages {
         final int count = file.getChar(offset + 6);
         final long first = file.getLong(offset + 8);
         if (count == 0) { // the frame that records a level has only the header
-            return file.getInt(offset + 32) == MessageLayout.WHOLE_LIMIT + 1 ? BLOCK_HEADER_LENGTH : length;
+            return file.getInt(offset + 32) == MessageLayout.WHOLE_LIMIT + 1
+                    ? BLOCK_HEADER_LENGTH
+                    : skipped(file, offset, length);
         }
         Message message = get(file.getLong(offset + 24));
         if (message == null || message.number != first + count - 1) { // damaged
@@ -158,7 +160,11 @@ final class Messages {
                 message = message.previous) {
             ids.set(message.id);
         }
-        // A damaged length must not hide the frames that were appended later.
+        return skipped(file, offset, length);
+    }
+
+    /** Returns the length of a payload, or that of its header if the length is damaged. It would hide the frames that were appended later. */
+    private static int skipped(final UnsafeBuffer file, final int offset, final int length) {
         final int end = offset + length;
         return end == file.capacity() || (end + 1 < file.capacity() && file.getChar(end) == (char) BLOCK_MAGIC)
                 ? length

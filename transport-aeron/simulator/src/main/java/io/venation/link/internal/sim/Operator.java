@@ -180,7 +180,8 @@ final class Operator {
                 || (original.holdings.state.members != null && original.holdings.state.members.size() == 0)) {
             final Host latest = world.hosts.stream()
                     .filter(host -> host.holdings.reign != null && !host.isDrilled && !host.isInDrill())
-                    .max(Comparator.comparingInt(host -> host.holdings.reign.index))
+                    .max(Comparator.<Host>comparingInt(host -> host.holdings.reign.index)
+                            .thenComparing(host -> !host.advises("Keep this directory")))
                     .orElse(null);
             if (latest != null) {
                 if (world.arbiter != null) { // an original that the arbiter does not name can have a writer

@@ -55,7 +55,10 @@ final class QuietPeriod {
         for (final Host host : world.hosts) {
             host.holdings.rescan();
             if (hasAge(host) && !host.holdings.present.isEmpty()) {
-                if (world.nowMs() > endMs && mustDelete) {
+                // A late switchover can have chosen a site that keeps everything, and that ends no segment early.
+                if (world.nowMs() > endMs
+                        && mustDelete
+                        && world.hosts.stream().anyMatch(site -> site.holdings.isOriginal() && hasAge(site))) {
                     world.fail(host + " keeps " + world.messages.get(host.holdings.present.nextSetBit(0))
                             + " on its disk, after its age");
                 }

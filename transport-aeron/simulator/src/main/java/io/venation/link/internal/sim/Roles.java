@@ -79,6 +79,7 @@ final class Roles {
             site.heldFrom = state.first;
         }
         if (before != null
+                && before.equals(site.reign) // a loss of power can undo a drill that is not durable
                 && site.state != null
                 && state != null
                 && !state.streamId().equals(site.state.streamId())

@@ -127,6 +127,7 @@ final class SecondStream {
         final SiteState list = StoredState.read(original.disk, LIST);
         if (list != null && !list.isWritable()) {
             isForced = true;
+            world.roles.allowEpoch(original);
             new StreamProgram.Promote(world, original, LIST, true).start();
         }
         final Host keeper = Stream.concat(Stream.of(original), world.hosts.stream())
@@ -182,7 +183,7 @@ final class SecondStream {
                 .anyMatch(id -> id != null
                         && !id.equals(streamId)
                         && !asked.contains(id)
-                        && !(replaced.contains(id) && mayBeUndone()))) {
+                        && !(replaced.contains(id) && (isForced || mayBeUndone())))) {
             world.fail("a stream is gone, although nobody has deleted it");
         }
     }
