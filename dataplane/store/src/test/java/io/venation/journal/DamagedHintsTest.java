@@ -9,6 +9,7 @@ import io.venation.journal.internal.JournalFork;
 import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.SegmentFormat;
 import io.venation.journal.internal.SegmentHeader;
+import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
@@ -23,6 +24,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
@@ -110,6 +113,25 @@ final class DamagedHintsTest {
         assertUnchanged(directory, isCopy, "deleted");
         frames.open(directory, isCopy).close();
         assertTrue(Files.exists(file));
+    }
+
+    @Test
+    void shouldRestoreThePositionsWhileAStoppedWriterHoldsTheJournal() throws IOException {
+        final Path directory = create("journal", false);
+        final AtomicLong nowNs = new AtomicLong();
+        try (FrameJournal journal = frames.open(directory, false)) {
+            final JournalCommit commit = new JournalCommit(journal, Retention.ALL, nowNs::get, () -> {});
+            commit.holdWhile(_ -> true);
+            frames.append(journal, 2);
+            journal.control().update(state -> state.apply(new SiteRole.StopWriter("b")));
+            commit.doWork();
+            journal.control().hints.memory.asSlice(4_096, 4_096).fill((byte) 0);
+            nowNs.addAndGet(TimeUnit.SECONDS.toNanos(1));
+            commit.doWork();
+            try (JournalControl reader = JournalControl.open(directory)) {
+                assertEquals(END + 2, reader.readable());
+            }
+        }
     }
 
     @Test

@@ -23,6 +23,7 @@ import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.state.StateFiles;
 import io.venation.receipt.Digest;
+import io.venation.receipt.internal.ReceiptLayout;
 import io.venation.store.internal.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -155,6 +156,29 @@ final class RecordedGapsTest {
         assertEquals(
                 List.of(new Gap(0, first, end, position(end))),
                 giveUp(LongStream.range(first, end).toArray()));
+    }
+
+    /** The copy computes its chain head from an erased receipt, and then begins an epoch with it. */
+    @Test
+    void shouldBridgeAnErasedReceiptThatTheRecordedHeadIncludes() throws IOException {
+        final FrameLocation location = FrameLocation.of(directory, 39);
+        final byte[] bytes = Files.readAllBytes(location.file());
+        Arrays.fill(
+                bytes,
+                (int) location.digestOffset(),
+                (int) location.digestOffset() + ReceiptLayout.DIGEST_LENGTH,
+                (byte) 0);
+        Files.write(location.file(), bytes);
+        Files.delete(SegmentFiles.path(directory, 40));
+        try (FrameJournal journal = frames.open(directory, true)) {
+            journal.lead(journal.nextEpoch(UUID.randomUUID(), StreamEpoch.Cause.TAKE_OVER), _ -> {});
+        }
+
+        FrameJournal.recordGap(directory, 0, frames.kernels, SystemEpochClock.INSTANCE);
+        try (JournalControl control = JournalControl.open(directory);
+                JournalCheck check = new JournalCheck(directory, control, frames.kernels)) {
+            assertEquals(JournalControl.NOT_DAMAGED, check.findDamage(32));
+        }
     }
 
     @Test

@@ -48,6 +48,11 @@ final class SignersTest {
         public void wake() {}
 
         @Override
+        public long wakeCount() {
+            return 0;
+        }
+
+        @Override
         public void standIn(final BooleanSupplier step) {}
     }
 

@@ -144,6 +144,18 @@ final class ReplicaTest {
     }
 
     @Test
+    void shouldNotAskForASwitchoverWithoutTheLastFrame() {
+        state.first = end;
+        beginAttempt(Intent.SWITCHOVER);
+        final String reason = assertInstanceOf(
+                        Effect.Refuse.class, step(original(end)).getFirst())
+                .reason();
+        assertTrue(
+                reason.contains("has no frame before frame 5") && reason.endsWith("peer is still the original"),
+                reason);
+    }
+
+    @Test
     void shouldWaitForTheSuccessorIfAnotherSiteHasGotTheGrant() {
         beginAttempt(Intent.SWITCHOVER);
         final Neighbour handedOver = peer(true, end, null, grantAt(end, new UUID(3, 4)));

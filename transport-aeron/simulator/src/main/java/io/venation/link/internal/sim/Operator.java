@@ -181,7 +181,8 @@ final class Operator {
             final Host latest = world.hosts.stream()
                     .filter(host -> host.holdings.reign != null && !host.isDrilled && !host.isInDrill())
                     .max(Comparator.<Host>comparingInt(host -> host.holdings.reign.index)
-                            .thenComparing(host -> !host.advises("Keep this directory")))
+                            .thenComparing(host -> !host.advises("Keep this directory"))
+                            .thenComparing(original::equals))
                     .orElse(null);
             if (latest != null) {
                 if (world.arbiter != null) { // an original that the arbiter does not name can have a writer
@@ -228,7 +229,14 @@ final class Operator {
             promote(original, true);
         }
         // last, because a new directory ends the commands of its site
-        keeper.ifPresent(host -> world.secondStream.promote(host, true));
+        keeper.filter(host -> !isOtherSitePromoted(host)).ifPresent(host -> world.secondStream.promote(host, true));
+    }
+
+    /** Two promotions would take the streams from each other. */
+    private boolean isOtherSitePromoted(final Host host) {
+        return world.hosts.stream()
+                .anyMatch(other -> !other.equals(host)
+                        && !other.running(PromoteProgram.class).isEmpty());
     }
 
     /** Follows the advice of a site that waits before a gap, for a peer that cannot serve it. The next remedy lists that peer again. */

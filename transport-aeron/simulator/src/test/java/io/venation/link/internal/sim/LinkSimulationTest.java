@@ -151,6 +151,41 @@ final class LinkSimulationTest {
         assertNull(run(seed).failure());
     }
 
+    /** The former original has begun a series of generations, and its request lands at a second arbiter after a switchover. */
+    @Test
+    void shouldNotUseTheSeriesOfAnotherOriginal() {
+        assertNull(run(650_108_000_079_525L).failure());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {650_108_000_081_145L, 650_108_000_109_966L})
+    void shouldNotCreateAStreamOnTheOldReportOfAFormerOwner(final long seed) {
+        assertNull(run(seed).failure());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {650_108_000_071_907L, 650_108_000_092_657L, 650_108_000_096_511L, 650_108_000_100_757L})
+    void shouldNotAdoptTheEmptyStreamOfAFormerOwnerAfterADeletion(final long seed) {
+        assertNull(run(seed).failure());
+    }
+
+    @Test
+    void shouldLeaveTheStreamsToARivalThatAlsoLeadsTheList() {
+        assertNull(run(650_108_000_088_794L).failure());
+    }
+
+    @Test
+    void shouldOverruleARecordOfVersionOneByForce() {
+        assertNull(run(650_108_000_088_176L).failure());
+    }
+
+    /** The first frames after a restart are not durable yet, and the control file is damaged on a dead disk. */
+    @ParameterizedTest
+    @ValueSource(longs = {650_108_000_061_386L, 650_108_000_080_369L})
+    void shouldNotLetAReaderEndEarly(final long seed) {
+        assertNull(run(seed).failure());
+    }
+
     @Test
     @Tag("slow")
     void shouldKeepGuaranteesWithFurtherSeeds() {
