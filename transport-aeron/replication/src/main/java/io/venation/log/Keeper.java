@@ -86,7 +86,7 @@ final class Keeper implements AutoCloseable {
     private long checkedNs = openedNs;
     private long workedNs = System.nanoTime();
     private long progress;
-    /** Of the first journal that this log has seen, or null. */
+    /** Of the first journal that this log has seen, unless that has gone without a message. Otherwise null. */
     private UUID streamId;
 
     Keeper(final Path directory, final Settings settings, final LinkThread link) {
@@ -331,6 +331,7 @@ final class Keeper implements AutoCloseable {
         final JournalControl former = control;
         control = null;
         if (former != null) {
+            streamId = former.written() == 0 && former.expectedEnd() == 0 ? null : streamId;
             former.signal().remove(listener);
             former.close();
         }

@@ -53,7 +53,11 @@ public record Lineage(List<StreamEpoch> epochs, UUID drill) {
         return epochs.stream().anyMatch(epoch -> epoch.id().equals(id));
     }
 
+    /** Adds an epoch. It throws for one with another parent, because no site could read such a lineage again. */
     public Lineage with(final StreamEpoch epoch) {
+        if (!epoch.parent().equals(last().id())) {
+            throw new IllegalArgumentException("epoch=" + epoch + ": must follow " + last());
+        }
         return new Lineage(Stream.concat(epochs.stream(), Stream.of(epoch)).toList(), drill);
     }
 

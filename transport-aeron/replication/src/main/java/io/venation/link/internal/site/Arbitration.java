@@ -1,7 +1,6 @@
 package io.venation.link.internal.site;
 
 import io.venation.frame.internal.PrintableText;
-import io.venation.journal.FrameJournal;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
@@ -219,21 +218,29 @@ final class Arbitration extends Together {
     }
 
     @Override
-    public boolean isVoid(final String name) throws IOException {
+    public boolean isVoid(final String name) {
         final StreamSeat seat = listed.seatOf(name);
         return seat != null
                 && seat.isBlank()
-                && (isForeign(name, seat.streamId()) || (hasDeletedName(name) && !(isOwner() && isOwnWork(seat))));
-    }
-
-    /** Returns whether this process has created a stream, or a writer has it open. */
-    private static boolean isOwnWork(final StreamSeat seat) throws IOException {
-        return seat.streamId().equals(seat.stream.createdId) || FrameJournal.hasWriter(seat.stream.directory);
+                && (isForeign(name, seat.streamId()) || isAbandoned(name, seat.streamId()));
     }
 
     @Override
-    public boolean hasDeletedName(final String name) {
-        return list != null && list.isDeletedName(name);
+    public boolean isAbandoned(final String name, final Report peer) {
+        return peer.journal().durable() == 0
+                && peer.inquiry().generation() == 0
+                && isAbandoned(name, peer.journal().streamId());
+    }
+
+    private boolean isAbandoned(final String name, final UUID streamId) {
+        return seat() != null
+                && !list.listings().containsKey(name)
+                && StreamIds.precedesTakeOver(streamId, seat().control.state().lineage, list.readEnd());
+    }
+
+    @Override
+    public UUID newStreamId() {
+        return isOwner() ? StreamIds.next(seat().epochId()) : super.newStreamId();
     }
 
     @Override
@@ -319,10 +326,10 @@ final class Arbitration extends Together {
                 formerSize > 0,
                 isSuccessor ? "has stopped" : "was silent");
         if (seat != null) {
-            // A backup of a deleted stream must not pass for a living one, so the site first learns of all deletions.
-            if (seat.committedEnd().isPresent() && list.readEnd() >= seat.row().position()) {
-                catalog.removeDeleted();
-            }
+            catalog.removeDeleted(
+                    list,
+                    seat.committedEnd().isPresent()
+                            && list.readEnd() >= seat.row().position());
             addListed(nowNs);
             own.attempt(() -> lead(own, seat, isIdle, nowNs));
         }

@@ -43,13 +43,17 @@ final class Catalog implements AutoCloseable {
         this.streams = streams;
     }
 
-    void removeDeleted() {
+    /**
+     * Removes the streams that the list has deleted. Only a current list shows that a stream lives or is void, because a backup of a
+     * deleted one must not pass for a living one.
+     */
+    void removeDeleted(final StreamList list, final boolean isCurrent) {
         for (String problem = problems.poll(); problem != null; problem = problems.poll()) {
             site.options.log().accept(problem);
         }
         for (final SiteStream stream : streams.all()) {
             if (stream.streamId() != null && !stream.isList()) {
-                stream.attempt(() -> follow(stream));
+                stream.attempt(() -> follow(stream, list, isCurrent));
             }
         }
         livingTags.keySet().removeIf(name -> streams.get(name) == null);
@@ -72,16 +76,19 @@ final class Catalog implements AutoCloseable {
         }
     }
 
-    private void follow(final SiteStream stream) throws IOException {
+    private void follow(final SiteStream stream, final StreamList list, final boolean isCurrent) throws IOException {
         final SiteFacts facts = stream.served.peers.own.facts();
-        if (!site.group.isDeleted(stream.streamId()) && !site.group.isVoid(stream.name)) {
-            livingTags.put(stream.name, facts.tag());
+        final boolean isDeleted = list.isDeleted(stream.streamId()) || list.isReplaced(stream.name, stream.streamId());
+        if (!isDeleted && !(isCurrent && site.group.isVoid(stream.name))) {
+            if (isCurrent) {
+                livingTags.put(stream.name, facts.tag());
+            }
         } else if (site.options.directories().isRequired(stream.directory)) {
             stream.logOnce(
                     "the original has deleted or replaced the stream. This site keeps it, because it names the directory");
         } else if (facts.tag() != 0 && !stream.allows(Order.DELETE)) { // that command deletes it
             if (facts.ancestors().isEmpty() || Objects.equals(livingTags.get(stream.name), facts.tag())) {
-                delete(stream);
+                delete(stream, isDeleted);
             } else {
                 setAside(stream, facts);
             }
@@ -122,19 +129,19 @@ final class Catalog implements AutoCloseable {
         list.wake();
     }
 
-    private void delete(final SiteStream stream) {
+    private void delete(final SiteStream stream, final boolean isDeleted) {
         try {
             if (remover != null && remover.oldestTask() != Worker.NO_TASK) { // it can be using the hidden name
                 return;
             }
             final Deletion deletion = new Deletion(stream.directory, site.env.clock());
-            final boolean isDeleted = site.group.isDeleted(stream.streamId());
+
             deletion.begin();
             streams.list();
             stream.log(
                     isDeleted
                             ? "deleted the stream, as its original has"
-                            : "deleted an empty stream, because another site has recorded one with this name first");
+                            : "deleted an empty stream that the arbiter has never recorded");
             remover = remover == null ? site.env.workers().apply("venation-link-delete") : remover;
             remover.execute(() -> {
                 try {

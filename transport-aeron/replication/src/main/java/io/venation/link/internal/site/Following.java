@@ -328,7 +328,7 @@ final class Following {
     /** Stops, and opens the journal for a change of its role. */
     FrameJournal openJournal() throws IOException {
         stop();
-        return FrameJournal.open(stream.directory, stream.site.env.newKernels(), stream.site.env.epochClock(), true);
+        return stream.openJournal();
     }
 
     /** Drops what belongs to a journal that is closed. */

@@ -79,9 +79,14 @@ interface Group {
         return Optional.empty();
     }
 
-    /** Returns whether a stream of this name was deleted, and no other one is listed. An empty one is then from a former owner. */
-    default boolean hasDeletedName(final String name) {
+    /** Returns whether a peer reports a stream that is empty, and that its creator has not listed before it was replaced. */
+    default boolean isAbandoned(final String name, final Report peer) {
         return false;
+    }
+
+    /** Returns the id for a stream that this site creates. */
+    default UUID newStreamId() {
+        return UUID.randomUUID();
     }
 
     default boolean isDeleted(final UUID streamId) {
@@ -94,7 +99,7 @@ interface Group {
     }
 
     /** Returns whether a stream is empty, and was created by a site that no longer was the owner. */
-    default boolean isVoid(final String name) throws IOException {
+    default boolean isVoid(final String name) {
         return false;
     }
 

@@ -7,7 +7,6 @@ import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
-import io.venation.link.internal.Environment;
 import io.venation.link.internal.wire.Report;
 import java.io.IOException;
 import java.util.Collections;
@@ -212,9 +211,9 @@ abstract class Seat {
     /** Enters the epoch for which this site is elected, unless a writer has not stopped yet. The journal must follow no peer. Any thread. */
     final void takeOver() throws IOException {
         if (!FrameJournal.hasWriter(stream.directory)) {
-            final Environment env = stream.site.env;
+
             final Members first = members().unrecorded().withSet(firstSize(), List.of());
-            try (FrameJournal journal = FrameJournal.open(stream.directory, env.newKernels(), env.epochClock(), true)) {
+            try (FrameJournal journal = stream.openJournal()) {
                 journal.lead(
                         journal.nextEpoch(namedEpoch(), StreamEpoch.Cause.TAKE_OVER), state -> state.members = first);
             }

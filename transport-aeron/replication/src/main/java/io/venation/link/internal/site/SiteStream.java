@@ -256,7 +256,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
     }
 
     private void create(final long nowNs) throws IOException {
-        final SegmentHeader header = Originals.newHeader(site.options.segmentFrames());
+        final SegmentHeader header = Originals.newHeader(site.group.newStreamId(), site.options.segmentFrames());
         createdId = header.streamId();
         if (site.options.directories().hasTopics() && !isList() && !StreamSettings.exist(directory)) {
             StreamSettings.NONE.plan(directory);
@@ -559,8 +559,8 @@ final class SiteStream extends StreamContext implements AutoCloseable {
                         .map(other -> other.inquiry().question())
                         .toList()
                 : report.inquiry().answered();
-        final long generation = isCurrent && seat() instanceof GroupSeat group
-                ? group.generation()
+        final long generation = isCurrent && seat() != null
+                ? seat().generation()
                 : report.inquiry().generation();
         final Report next = new Report(
                 site.options.name(),

@@ -1,6 +1,7 @@
 package io.venation.link.internal.site;
 
 import io.venation.frame.internal.PrintableText;
+import io.venation.journal.FrameJournal;
 import io.venation.journal.Retention;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.replica.Replica;
@@ -60,6 +61,12 @@ abstract class StreamContext {
 
     final boolean isList() {
         return site.group.isList(name);
+    }
+
+    /** Takes the lock of the journal. It throws if the control file was replaced, because the decision has then used an old state. Any thread. */
+    final FrameJournal openJournal() throws IOException {
+        served.control.requireInPlace();
+        return FrameJournal.open(directory, site.env.newKernels(), site.env.epochClock(), true);
     }
 
     final Retention retention() {
@@ -129,7 +136,7 @@ abstract class StreamContext {
      */
     Report reportOf(final ReportExchange exchange) {
         final Report other = exchange.received(name);
-        if (other != null && other.journal() != null && !isStray(other.journal())) {
+        if (other != null && other.journal() != null && !isStray(other)) {
             return other;
         }
         if (other == null || (served == null && site.group.isBehind(exchange))) {
@@ -138,10 +145,10 @@ abstract class StreamContext {
         return other.journal() == null ? other : Report.of(other.site(), Report.Kind.NOTHING);
     }
 
-    private boolean isStray(final Report.Journal other) {
+    private boolean isStray(final Report other) {
+        final UUID streamId = other.journal().streamId();
         return served == null
-                ? site.group.isForeign(name, other.streamId())
-                        || (other.durable() == 0 && site.group.hasDeletedName(name))
-                : site.group.isDeleted(other.streamId());
+                ? site.group.isForeign(name, streamId) || site.group.isAbandoned(name, other)
+                : site.group.isDeleted(streamId);
     }
 }

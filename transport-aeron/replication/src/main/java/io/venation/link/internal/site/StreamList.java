@@ -46,8 +46,6 @@ public final class StreamList implements AutoCloseable {
     private final Map<String, Long> names = new TreeMap<>();
     private final SequencedMap<UUID, Long> deleted = new LinkedHashMap<>();
 
-    private final Map<String, Long> deletedNames = new HashMap<>();
-
     /** The last committed listing of each stream, and the later ones by their frames. */
     private final Map<String, Listing> committed = new HashMap<>();
 
@@ -106,7 +104,6 @@ public final class StreamList implements AutoCloseable {
             deleted.clear();
             committed.clear();
             uncommitted.clear();
-            deletedNames.clear();
             changedEnd = committedEnd = summaryFirst = summaryEnd = 0;
         }
         for (final long end = control.durable(); cursor.next() < end; cursor.advance()) {
@@ -139,7 +136,6 @@ public final class StreamList implements AutoCloseable {
 
                 if (!listings.containsKey(name) || listings.get(name).streamId().equals(streamId)) {
                     omit(name);
-                    deletedNames.put(name, cursor.next());
                 }
             }
             case ListEntry.Update(String name, Listing listing) -> {
@@ -151,7 +147,6 @@ public final class StreamList implements AutoCloseable {
             case ListEntry.Round(String name, UUID epochId, long end) ->
                 listings.computeIfPresent(name, (_, listing) -> listing.reaching(epochId, end));
             case ListEntry.Summary(long first) -> {
-                deletedNames.values().removeIf(frame -> frame < summaryFirst);
                 summaryFirst = first;
                 summaryEnd = cursor.next() + 1;
             }
@@ -229,9 +224,11 @@ public final class StreamList implements AutoCloseable {
         return deleted.getOrDefault(streamId, Long.MAX_VALUE) < committedEnd;
     }
 
-    /** Returns whether a committed deletion has named a stream, and no stream of that name has a listing now. */
-    boolean isDeletedName(final String name) {
-        return deletedNames.getOrDefault(name, Long.MAX_VALUE) < committedEnd && !listings.containsKey(name);
+    /** Returns whether a deleted stream has a successor with its name. That proves the commit of the deletion, even without a record. */
+    boolean isReplaced(final String name, final UUID streamId) {
+        return hasDeletion(streamId)
+                && listings.containsKey(name)
+                && !listings.get(name).streamId().equals(streamId);
     }
 
     boolean hasDeletion(final UUID streamId) {

@@ -378,7 +378,7 @@ final class StreamSeat extends Seat {
         final Members known = ownMembers();
         final Members set =
                 health.isDeleted() ? known.withSet(0, known.awaited()) : leads() ? setOf(known, keepsAwaiting) : known;
-        final boolean isFormed = listing != null && isCommitted && (!listing.isForming() || set.size() > 0);
+        final boolean isFormed = listing != null && isCommitted && !listing.isForming();
         final Members next = new Members(
                 tag,
                 Math.max(generation(), isFormed ? 1 : 0),

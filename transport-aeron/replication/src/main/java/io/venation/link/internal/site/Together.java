@@ -204,7 +204,7 @@ class Together implements Ownership {
                 final boolean isIdle = writer.isIdle(nowNs);
                 read(own);
                 list.commitAcknowledged();
-                catalog.removeDeleted();
+                catalog.removeDeleted(list, true);
                 addListed(nowNs);
                 // An entry that waits for a peer would act at an unknown time.
                 if (isIdle
@@ -287,7 +287,7 @@ class Together implements Ownership {
                         && !list.names().contains(name)
                         && isPartner(report)
                         && !isDeleted(report.journal().streamId())
-                        && !(report.journal().durable() == 0 && hasDeletedName(name))
+                        && !isAbandoned(name, report)
                         && JournalSearch.isStreamName(name)
                         && site.env.trust().mayPromote(exchange.peer(), name)) {
                     names.add(name);

@@ -44,7 +44,7 @@ public record Report(
      * @param answered the questions that this site had received when it made the report.
      * @param fault    the error that has ended its last decision, or why it cannot continue as the original; otherwise an empty text.
      * @param arbiter  an odd hash of the key at its arbiter; without one, an even number if its streams move together, and otherwise 0.
-     * @param generation the highest of the stream's row that it has stored; 0 without an arbiter.
+     * @param generation the highest that it has stored for the stream; 0 until the arbiter has recorded that, and without an arbiter.
      */
     public record Inquiry(long question, List<Long> answered, String fault, int arbiter, long generation) {
         /** Begins each fault that is not the error of a decision. */

@@ -122,7 +122,12 @@ public final class Originals {
 
     /** Returns the header of a new stream. */
     public static SegmentHeader newHeader(final int segmentFrames) {
-        return new SegmentHeader(UUID.randomUUID(), Suite.DEFAULT, segmentFrames, 0, SegmentHeader.NO_HEAD);
+        return newHeader(UUID.randomUUID(), segmentFrames);
+    }
+
+    /** Does the same with a given id. */
+    public static SegmentHeader newHeader(final UUID streamId, final int segmentFrames) {
+        return new SegmentHeader(streamId, Suite.DEFAULT, segmentFrames, 0, SegmentHeader.NO_HEAD);
     }
 
     private static FrameJournal openOrCreate(final Path directory, final FrameKernels kernels, final EpochClock clock)

@@ -12,7 +12,9 @@ import io.venation.store.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.agrona.DirectBuffer;
 
 /** An application that reads messages, and checks that it misses none without an error, and gets none that has expired. */
@@ -28,6 +30,9 @@ final class ReaderProgram extends Program {
         /** The ids after which it has continued with a warning. A fork can replace the messages that follow them. */
         private final BitSet skipped = new BitSet();
 
+        /** The numbers at which it has stood with such a warning. Its stored position can be one of them, before it gets a message. */
+        private final Set<Long> starts = new HashSet<>();
+
         /** Whether it has been told that it misses messages before the next one. */
         private boolean isWarned;
 
@@ -42,6 +47,7 @@ final class ReaderProgram extends Program {
         void inherit(final Memory other) {
             received.or(other.received);
             skipped.or(other.skipped);
+            starts.addAll(other.starts);
             isWarned = other.isWarned;
             hasSkipped = other.hasSkipped;
         }
@@ -134,6 +140,9 @@ final class ReaderProgram extends Program {
 
     @Override
     int turn() throws IOException {
+        if (memory.isWarned) {
+            memory.starts.add(reader.next());
+        }
         final int count = poll();
         isAtEnd = count == 0;
         if (isAtEnd && reader.control().refresh()) { // the reader does that once in a real second
@@ -226,6 +235,7 @@ final class ReaderProgram extends Program {
                         || memory.received.get(message.id)
                         || memory.received.get(message.previous.id)
                         || memory.skipped.get(message.previous.id)
+                        || (last == null && memory.starts.contains(message.number))
                 : last.equals(message.previous);
         // Another site can continue a shared consumer at any position.
         final boolean maySkip = memory.isWarned || (memory.isShared && (memory.hasSkipped || mayStartLate()));

@@ -164,14 +164,33 @@ final class LinkSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {650_108_000_071_907L, 650_108_000_092_657L, 650_108_000_096_511L, 650_108_000_100_757L})
-    void shouldNotAdoptTheEmptyStreamOfAFormerOwnerAfterADeletion(final long seed) {
+    @ValueSource(
+            longs = {
+                650_108_000_071_907L,
+                650_108_000_092_657L,
+                650_108_000_096_511L,
+                650_108_000_100_757L,
+                660_109_000_203_362L,
+                660_109_000_203_561L
+            })
+    void shouldNotAdoptTheEmptyStreamOfAFormerOwner(final long seed) {
         assertNull(run(seed).failure());
     }
 
     @Test
     void shouldLeaveTheStreamsToARivalThatAlsoLeadsTheList() {
         assertNull(run(650_108_000_088_794L).failure());
+    }
+
+    /** The site takes over by force, still sees its former state in a deleted control file, and then gets a grant for that state. */
+    @Test
+    void shouldNotChangeTheRoleWithADeletedControlFile() {
+        assertNull(run(660_109_000_206_482L).failure());
+    }
+
+    @Test
+    void shouldDeleteAReplacedStreamWithoutARecord() {
+        assertNull(run(660_109_000_207_103L).failure());
     }
 
     @Test
