@@ -3,6 +3,7 @@ package io.venation.link.internal.site;
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.arbiter.ArbiterRecord;
+import io.venation.link.internal.request.Order;
 import io.venation.link.internal.wire.Report;
 import java.util.Map;
 import java.util.Optional;
@@ -72,30 +73,48 @@ final class RecordCheck {
                 && rivals(seat).anyMatch(rival -> outranks(rival, seat))) {
             return Optional.of("another site has begun one too");
         }
-        if (record == null || record.row() == null || seat.isMember() || seat.succeeds()) {
+        if (record == null || record.former() != null || seat.isMember() || seat.succeeds()) {
             return Optional.empty();
         }
         for (final Link link : site.links) {
             final Report report = seat.stream.reportOf(link);
             final Report.Journal other = report == null ? null : report.journal();
-            if (other == null
-                    || !other.isOriginal()
-                    || other.site().tag() != record.row().original()) {
+            if (other == null || !other.isOriginal()) {
                 continue;
             }
-            if (!other.streamId().equals(seat.streamId())) {
+            final boolean isRecorded =
+                    record.row() != null && other.site().tag() == record.row().original();
+            if (isRecorded && !other.streamId().equals(seat.streamId())) {
                 return Optional.of("the arbiter has recorded another one");
             }
-            final long fork = seat.control.state().lineage.fork(other.lineage(), StreamEpoch::sequence);
+
+            final boolean mustFollow = seat.isCurrent()
+                    ? isRecorded && other.lineage().contains(record.row().epochId())
+                    : yieldsWithoutRow(seat, link, report);
+            long fork = seat.control.state().lineage.fork(other.lineage(), StreamEpoch::sequence);
             final long first = Math.max(other.first(), seat.control.first());
-            if (seat.isCurrent()
-                    && other.lineage().contains(record.row().epochId())
+            if (mustFollow
                     && first > 0
                     && (first > seat.control.durable() || (fork < seat.control.durable() && fork <= first))) {
                 return Optional.of("the original has deleted the entries that would continue it");
             }
         }
         return Optional.empty();
+    }
+
+    /** An original writes a lost row again only when its peers follow it. In a conflict, {@code --rewind} names the loser. */
+    private boolean yieldsWithoutRow(final GroupSeat seat, final Link link, final Report original) {
+        return original.journal().streamId().equals(seat.streamId())
+                && site.env.trust().mayPromote(link.peer(), StreamList.NAME)
+                && switch (seat.control
+                        .state()
+                        .lineage
+                        .relationOf(original.journal().lineage())) {
+                    case SAME -> !seat.leads();
+                    case NEWER -> true;
+                    case OLDER -> false;
+                    case CONFLICT -> seat.stream.allows(Order.REWIND) && !original.rewinds();
+                };
     }
 
     /** Returns the reports of the peers that have another list. Two sites can begin one if the arbiter loses its record meanwhile. */

@@ -3,6 +3,7 @@ package io.venation.link.internal.sim;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.control.ControlMap;
 import io.venation.link.internal.sim.disk.SimulatedDisk;
 import java.io.IOException;
 import java.util.Arrays;
@@ -107,7 +108,8 @@ final class Damage {
         final boolean stops = world.chance(40);
         if (isWithinLimits(file)) {
             prepare(stops);
-            if (disk.exists(file)) {
+            // A process that was killed while it stopped can have torn the other state file.
+            if (disk.exists(file) && (!StoredState.FILES.contains(file) || isWithinLimits(file))) {
                 world.trace(host + " " + file + " is damaged: " + damage(file));
                 if (ID_FILES.contains(file)) {
                     damagedIds.put(file, disk.readDurable(file));
@@ -152,6 +154,11 @@ final class Damage {
                         "recovery",
                         process -> FrameJournal.recover(process.directory, world.kernels, process.env.epochClock()))) {
             return false;
+        }
+        if (!isControl
+                && (!disk.exists(CONTROL) || disk.length(CONTROL) < ControlMap.LENGTH)
+                && (needsOpening || host.hasLostPower)) {
+            return false; // a full disk has prevented the recovery
         }
         host.hasLostPower = false;
         wasControl = isControl;
@@ -249,9 +256,11 @@ final class Damage {
             return "zeroes from " + start;
         }
         if (kind == 3 && mayBeOlder(file)) {
-            host.holdings.hasStaleSegment |= Holdings.isSegment(file)
+            if (Holdings.isSegment(file)
                     && !Objects.equals(backupReign, host.holdings.reign)
-                    && !lacking(file).isEmpty();
+                    && !lacking(file).isEmpty()) {
+                host.holdings.staleSegment = file;
+            }
             if (world.chance(50)) {
                 disk.replace(file, backup.get(file));
                 return "replaced by an older version";

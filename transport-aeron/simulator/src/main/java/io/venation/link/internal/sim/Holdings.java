@@ -35,8 +35,8 @@ final class Holdings {
 
     boolean isDamaged;
 
-    /** Whether it has got a segment from an earlier reign. Only an original can show that those frames are wrong. */
-    boolean hasStaleSegment;
+    /** The last segment that it has got from an earlier reign, or null. Only an original can show that those frames are wrong. */
+    String staleSegment;
 
     /** Whether its last source is a read-only site, or is behind one. */
     boolean isRelayed;

@@ -173,6 +173,7 @@ final class Operator {
                 .toList();
         remedyCount++;
         world.hosts.forEach(this::omitAwaitedPeer);
+        deleteStaleSegment();
         final Optional<Host> keeper = world.secondStream.remedy(original);
         if (isChainBlocked()) {
             connectAllSites();
@@ -230,6 +231,17 @@ final class Operator {
         }
         // last, because a new directory ends the commands of its site
         keeper.filter(host -> !isOtherSitePromoted(host)).ifPresent(host -> world.secondStream.promote(host, true));
+    }
+
+    /** The guarantees tell the operator to delete a restored segment that no other site can replace. A gap then gives its frames up. */
+    private void deleteStaleSegment() {
+        final String file = original.holdings.staleSegment;
+        if (file != null
+                && original.advice.removeIf(line -> line.contains("does not continue the messages"))
+                && original.disk.exists(file)) {
+            world.trace("the operator deletes " + file + " at " + original);
+            original.disk.delete(file);
+        }
     }
 
     /** Two promotions would take the streams from each other. */

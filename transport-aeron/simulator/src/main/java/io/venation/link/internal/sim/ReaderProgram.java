@@ -239,7 +239,7 @@ final class ReaderProgram extends Program {
                 : last.equals(message.previous);
         // Another site can continue a shared consumer at any position.
         final boolean maySkip = memory.isWarned || (memory.isShared && (memory.hasSkipped || mayStartLate()));
-        if (!isSuccessor && !maySkip && !world.roles.isRolledBack() && !host.holdings.hasStaleSegment) {
+        if (!isSuccessor && !maySkip && !world.roles.isRolledBack() && host.holdings.staleSegment == null) {
             world.fail(this + " receives " + message + " without its predecessor, after " + last);
         }
         if (memory.isShared) {

@@ -107,7 +107,7 @@ final class Roles {
         final Reign reign = new Reign(reigns.size(), host, epoch.cause(), reigns.get(epoch.parent()));
         world.trace(
                 reign + " begins by " + epoch.cause() + " at frame " + epoch.sequence() + ", after " + reign.parent);
-        isRolledBack |= host.holdings.hasStaleSegment;
+        isRolledBack |= host.holdings.staleSegment != null;
         reign.beginsDrill = epoch.id().equals(host.holdings.state.lineage.drill());
         reign.mayLackMessages =
                 (host.holdings.isDamaged || host.isLate) && epoch.cause() != StreamEpoch.Cause.SWITCHOVER;

@@ -1,7 +1,9 @@
 package io.venation.link.internal.sim;
 
+import io.venation.journal.JournalControl;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.sim.Messages.Message;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -142,11 +144,20 @@ final class SiteAudit {
                     && !other.isDamaged
                     && !hasTwinMessage(channel.peerHost)
                     && other.state.role().isCopy()
+                    && writtenEnd(channel.peerHost) > end
                     && other.frameEnd() > end // that can be too high
                     && !host.holdings.present.get(other.present.length() - 1)) {
                 world.fail(host + " invites clients at frame " + end + ", but " + channel.peerHost
                         + " has further frames");
             }
+        }
+    }
+
+    private static long writtenEnd(final Host host) {
+        try (JournalControl control = JournalControl.openAsItIs(host.directory())) {
+            return control.written();
+        } catch (final IOException _) {
+            return Long.MAX_VALUE;
         }
     }
 

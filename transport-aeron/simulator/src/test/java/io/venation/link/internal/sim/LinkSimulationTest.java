@@ -193,6 +193,12 @@ final class LinkSimulationTest {
         assertNull(run(660_109_000_207_103L).failure());
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {660_109_000_304_920L, 660_109_000_320_515L})
+    void shouldCopyTheListAgainWithoutARecord(final long seed) {
+        assertNull(run(seed).failure());
+    }
+
     @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
