@@ -89,7 +89,9 @@ public final class Follower {
             state = hasAwaitedFrames() ? State.COUNTING : State.LATE;
             peer.alert(state == State.LATE ? Alert.BEGAN_LATE : null);
         }
-        final long counted = state == State.COUNTING ? end : Math.min(end, entry.confirmed());
+        final boolean isEmpty =
+                end <= first && first > all.control.first(); // it has only skipped frames that this site keeps
+        final long counted = state == State.COUNTING && !isEmpty ? end : Math.min(end, entry.confirmed());
         entry.first(first);
         entry.confirm(counted, epochId, all.env.epochClock().time());
         return counted;

@@ -208,7 +208,8 @@ final class Following {
         }
         for (final Link link : links) {
             if (!lacksNext(link)
-                    && choice.mayHaveFramesBefore(link, refusals.get(best).keptFrom())) {
+                    && (choice.mayHaveFramesBefore(link, refusals.get(best).keptFrom())
+                            || choice.outweighs(link, best))) {
                 final String reason =
                         "--restart waits, because " + link.name() + " can still have frames that " + best.name()
                                 + " has deleted. If that site is lost or in a drill, start the link without it as a --peer";

@@ -128,6 +128,16 @@ final class SourceChoice {
                 && (isCandidate(link) ? peer.durable() : end) > stream.served.control.durable();
     }
 
+    /** Returns whether only the first of two peers vouches for its frames. Those of the other can be from a clone of the original. */
+    boolean outweighs(final Link link, final Link other) {
+        return isCandidate(link) && vouches(link) && !vouches(other);
+    }
+
+    private boolean vouches(final Link link) {
+        return peerOf(link).vouchedEnd(journalOf(link).site())
+                >= journalOf(link).durable();
+    }
+
     boolean isCandidate(final Link link) {
         final Report.Journal peer = journalOf(link);
         if (peer == null || peer.isFenced()) {

@@ -200,6 +200,16 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldNotCountASiteThatHasOnlySkippedFrames() {
+        assertNull(run(660_109_000_406_687L).failure());
+    }
+
+    @Test
+    void shouldNotRestartAtTheFramesOfAClone() {
+        assertNull(run(660_109_000_409_628L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
