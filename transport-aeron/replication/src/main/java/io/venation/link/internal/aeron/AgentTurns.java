@@ -8,7 +8,6 @@ import io.venation.aeron.internal.idle.Sleeper;
 import io.venation.internal.CallGate;
 import io.venation.link.internal.Turns;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -20,8 +19,6 @@ public final class AgentTurns implements Turns {
     private final DriverTurns driver;
     /** Is held until {@link #open}, and again from the close on. */
     private final AtomicBoolean isTaken = new AtomicBoolean(true);
-
-    private final AtomicLong wakeCount = new AtomicLong();
 
     private AgentGate gate;
     /** The thread of the last turn, or null. */
@@ -67,13 +64,7 @@ public final class AgentTurns implements Turns {
     }
 
     @Override
-    public long wakeCount() {
-        return wakeCount.get();
-    }
-
-    @Override
     public void wake() {
-        wakeCount.incrementAndGet();
         final Sleeper sleeper = agent;
         if (sleeper != null) {
             sleeper.wake();

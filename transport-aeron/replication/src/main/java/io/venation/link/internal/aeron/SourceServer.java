@@ -7,6 +7,7 @@ import io.venation.journal.internal.JournalWatch;
 import io.venation.link.internal.source.Source;
 import io.venation.link.internal.source.SourceStream;
 import io.venation.link.internal.wire.LinkProtocol;
+import io.venation.link.internal.wire.LinkSession;
 import io.venation.receipt.Suite;
 import io.venation.security.Permission;
 import io.venation.session.SessionContext;
@@ -14,9 +15,9 @@ import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionServer;
 import io.venation.session.internal.Protocol;
 import java.io.IOException;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 import org.agrona.CloseHelper;
@@ -27,7 +28,13 @@ public final class SourceServer implements AutoCloseable {
     private final Source source;
     private final SinkCounters counters;
     private final SessionServer server;
-    private final Map<List<SourceStream>, WatchThread> watches = new HashMap<>();
+    private final List<WatchThread> watches = new ArrayList<>();
+
+    /** Whether a journal has had new frames since the last turn. */
+    private volatile boolean hasNews;
+
+    /** Turns until the sessions have asked all their lanes for the last news. */
+    private int scanTurns;
 
     private long countedNs;
 
@@ -54,22 +61,17 @@ public final class SourceServer implements AutoCloseable {
         source.onChange(this::watch);
     }
 
-    /** Keeps the threads whose streams have not changed, because a site adds its streams one by one. */
     private void watch(final List<SourceStream> streams) {
-        final List<List<SourceStream>> parts = streams.stream()
+        CloseHelper.quietCloseAll(watches);
+        watches.clear();
+        streams.stream()
                 .gather(Gatherers.windowFixed(JournalWatch.JOURNAL_LIMIT))
-                .toList();
-        for (final List<SourceStream> former : List.copyOf(watches.keySet())) {
-            if (!parts.contains(former)) {
-                watches.remove(former).close();
-            }
-        }
-        parts.forEach(part -> watches.computeIfAbsent(part, _ -> new WatchThread(part, source.turns()::standIn)));
+                .forEach(journals -> watches.add(new WatchThread(journals, this::standIn)));
     }
 
     /** Runs one turn of all sessions, and returns the work done. */
     public int doWork() throws IOException {
-        final int work = server.doWork();
+        final int work = takeNews() + server.doWork();
         final long nowNs = context.clock().nanoTime();
         if (nowNs - countedNs >= LinkProtocol.BEAT_NS) {
             countedNs = nowNs;
@@ -78,11 +80,26 @@ public final class SourceServer implements AutoCloseable {
         return work;
     }
 
+    private void standIn(final BooleanSupplier step) {
+        hasNews = true;
+        source.turns().standIn(step);
+    }
+
+    /** Returns 1 if the thread must take another turn. */
+    private int takeNews() {
+        if (hasNews) {
+            hasNews = false;
+            scanTurns = Math.ceilDiv(source.streams().size(), LinkSession.SCAN_COUNT);
+        }
+        scanTurns = Math.max(0, scanTurns - 1);
+        return Math.min(scanTurns, 1);
+    }
+
     /** Ends all sessions. */
     @Override
     public void close() {
         source.onChange(_ -> {});
-        CloseHelper.quietCloseAll(watches.values());
+        CloseHelper.quietCloseAll(watches);
         CloseHelper.quietCloseAll(counters, server);
     }
 }

@@ -19,17 +19,9 @@ public final class Signers implements AutoCloseable {
 
     private static final long BURST_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Looking at an idle signer reads another page of memory, so each one adds this time between two such rounds. */
-    private static final long SCAN_NS = TimeUnit.MILLISECONDS.toNanos(1);
-
     private final Environment env;
     private final List<HeadSigner> signers = new ArrayList<>();
-
-    /** The signers that can have work before the next round, in the order of their turns. */
-    private final List<HeadSigner> due = new ArrayList<>();
-
     private final Worker worker;
-    private long scannedNs;
 
     /** The end of the time that the past signatures have used up. */
     private long paidNs;
@@ -42,7 +34,6 @@ public final class Signers implements AutoCloseable {
         this.env = env;
         this.worker = worker;
         paidNs = env.clock().nanoTime();
-        scannedNs = paidNs - BURST_NS;
     }
 
     /** Returns a new signer, or null if the sessions use no keys. */
@@ -65,44 +56,31 @@ public final class Signers implements AutoCloseable {
     /** Waits until the worker has written the signatures of a signer, and closes it. Ignores null. */
     public void remove(final HeadSigner signer) {
         if (signers.remove(signer)) {
-            due.remove(signer);
             worker.finish();
             signer.close();
         }
     }
 
     public int doWork(final long nowNs) {
-        if (nowNs - scannedNs >= SCAN_NS * (signers.size() - 1)) {
-            scan(nowNs);
-        }
-
+        final int first = nextIndex;
         int work = 0;
-        for (int i = 0; i < due.size(); i++) {
-            final HeadSigner signer = due.get(i);
+        for (int i = 0; i < signers.size(); i++) {
+            final int index = (first + i) % signers.size();
+            final HeadSigner signer = signers.get(index);
             final boolean begins = !signer.isSigning();
             if (!signer.isDue(nowNs) || (begins && paidNs - nowNs >= BURST_NS)) {
-                due.remove(i--);
-            } else if (signer.doWork() > 0 && signer.isSigning()) {
-                // The check of an idle journal is no work, or many of them would keep the process awake.
+                continue;
+            }
+            // The check of an idle journal is no work, or many of them would keep the process awake.
+            if (signer.doWork() > 0 && signer.isSigning()) {
                 work++;
                 if (begins && !signer.completesSegment()) {
                     paidNs = nowNs + Math.max(0, paidNs - nowNs) + SHARE_NS;
-                    nextIndex = signers.indexOf(signer) + 1;
+                    nextIndex = index + 1;
                 }
             }
         }
         return work;
-    }
-
-    private void scan(final long nowNs) {
-        scannedNs = nowNs;
-        due.clear();
-        for (int i = 0; i < signers.size(); i++) {
-            final HeadSigner signer = signers.get((nextIndex + i) % signers.size());
-            if (signer.isDue(nowNs)) {
-                due.add(signer);
-            }
-        }
     }
 
     /** Waits until the worker has written all signatures. */
@@ -111,6 +89,5 @@ public final class Signers implements AutoCloseable {
         worker.close();
         CloseHelper.quietCloseAll(signers);
         signers.clear();
-        due.clear();
     }
 }

@@ -40,7 +40,7 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** Idle lanes that one turn asks for news. Each of them reads another page of memory. */
-    private static final int SCAN_COUNT = 32;
+    public static final int SCAN_COUNT = 32;
 
     public final Environment env;
     /** Contains an ended lane until the peer is told. */
@@ -63,15 +63,6 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
     private int firstIndex;
     private int turnIndex;
     private int scanIndex;
-
-    /** The lanes that have not been asked for news since another thread has last announced some. */
-    private int unscannedCount;
-
-    private long wakeCount;
-
-    /** When any lane was last active. */
-    private long activeNs;
-
     private long idleTurnNs;
     private boolean hasEndedLanes;
     private Worker storer;
@@ -120,8 +111,7 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
     }
 
     public final void wake(final Lane lane) {
-        activeNs = env.clock().nanoTime();
-        lane.activeNs = activeNs;
+        lane.activeNs = env.clock().nanoTime();
     }
 
     /** Returns whether a message of a lane can begin now. */
@@ -246,17 +236,15 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
             idleTurnNs = nowNs;
         }
         final int count = lanes.size();
-        scan(count, nowNs);
-        int work = Math.min(unscannedCount, 1); // the thread must not sleep before it has found the news
-        if (!isIdleTurn && nowNs - activeNs >= IDLE_NS) {
-            return work;
-        }
-
+        scanIndex = scanIndex + SCAN_COUNT < count ? scanIndex + SCAN_COUNT : 0;
+        int work = 0;
         turnIndex = firstIndex;
         for (int i = 0; i < count; i++, turnIndex++) {
             turnIndex = turnIndex < count ? turnIndex : 0;
             final L lane = lanes.get(turnIndex);
-
+            if (turnIndex >= scanIndex && turnIndex < scanIndex + SCAN_COUNT && lane.hasNews()) {
+                lane.activeNs = nowNs;
+            }
             if (isIdleTurn || nowNs - lane.activeNs < IDLE_NS) {
                 work += run(lane, nowNs);
             }
@@ -264,32 +252,11 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
         return work;
     }
 
-    /**
-     * Asks the next idle lanes for news. Many lanes are asked only after another thread has announced some, or while one is active.
-     */
-    private void scan(final int count, final long nowNs) {
-        if (wakeCount != env.turns().wakeCount()) {
-            wakeCount = env.turns().wakeCount();
-            unscannedCount = count;
-        }
-        if (unscannedCount > 0 || count <= SCAN_COUNT || nowNs - activeNs < IDLE_NS) {
-            scanIndex = scanIndex + SCAN_COUNT < count ? scanIndex + SCAN_COUNT : 0;
-            final int end = Math.min(count, scanIndex + SCAN_COUNT);
-            for (int i = scanIndex; i < end; i++) {
-                if (lanes.get(i).hasNews()) {
-                    wake(lanes.get(i));
-                }
-            }
-            unscannedCount = Math.max(0, unscannedCount - (end - scanIndex));
-        }
-    }
-
     private int run(final L lane, final long nowNs) {
         try {
             final int work = lane.onTurn();
             if (work > 0) {
                 lane.activeNs = nowNs;
-                activeNs = nowNs;
             }
             return work;
         } catch (final IOException | UncheckedIOException | SessionException e) {

@@ -48,11 +48,6 @@ final class SignersTest {
         public void wake() {}
 
         @Override
-        public long wakeCount() {
-            return 0;
-        }
-
-        @Override
         public void standIn(final BooleanSupplier step) {}
     }
 

@@ -116,11 +116,6 @@ abstract class Program implements Trust, Turns {
     public void wake() {} // each step of the process is a turn
 
     @Override
-    public long wakeCount() {
-        return 0;
-    }
-
-    @Override
     public void standIn(final BooleanSupplier step) {
         if (isBetweenTurns && !mount.isKilled() && world.chance(50)) {
             final boolean _ = step.getAsBoolean(); // the next turn comes without a signal
