@@ -3,9 +3,9 @@ package io.venation.link.internal.site;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamEpoch.Cause;
 import io.venation.link.internal.write.Originals;
