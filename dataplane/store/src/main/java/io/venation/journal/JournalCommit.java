@@ -73,9 +73,12 @@ public final class JournalCommit implements Agent {
                 if (journal.force() > 0) {
                     onDurable.run();
                 }
-                check(nowNs);
                 failure = null;
-                return holds.test(nowNs) ? 0 : stop();
+                if (!holds.test(nowNs)) {
+                    return stop();
+                }
+                check(nowNs); // the readers and the source still depend on its positions
+                return 0;
             }
             final long frameCount = nowNs - retainedNs >= RETENTION_INTERVAL_NS ? forceAndRetain(nowNs) : force();
             check(nowNs);

@@ -248,6 +248,7 @@ final class Keeper implements AutoCloseable {
                     wakeCursors();
                 }
             } catch (final IOException _) {
+                streamId = control.written() == 0 && control.expectedEnd() == 0 ? null : streamId;
                 enter(NO_WRITER);
                 release();
             }
@@ -331,7 +332,6 @@ final class Keeper implements AutoCloseable {
         final JournalControl former = control;
         control = null;
         if (former != null) {
-            streamId = former.written() == 0 && former.expectedEnd() == 0 ? null : streamId;
             former.signal().remove(listener);
             former.close();
         }

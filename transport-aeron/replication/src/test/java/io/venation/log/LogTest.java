@@ -210,6 +210,17 @@ final class LogTest extends Sites {
     }
 
     @Test
+    void shouldContinueInTheSuccessorOfAStreamWithoutMessages() throws Exception {
+        final Log log = start("a").log("orders");
+        Turns.until(() -> log.role().isOriginal());
+        final Position former = log.role().position();
+        Files.move(log.directory(), folder.resolve("moved"));
+        Turns.until(() ->
+                log.role() instanceof Role(boolean isOriginal, Position start) && isOriginal && !start.equals(former));
+        assertEquals(0, log.append(bytes("one")).get());
+    }
+
+    @Test
     void shouldReportTheGapOfAnotherWriter() throws Exception {
         try (LinkMessageWriter writer =
                 LinkMessageWriter.open(folder.resolve("a/orders"), new Acknowledgement.Durable(), Retention.ALL)) {

@@ -89,8 +89,8 @@ public final class Follower {
             state = hasAwaitedFrames() ? State.COUNTING : State.LATE;
             peer.alert(state == State.LATE ? Alert.BEGAN_LATE : null);
         }
-        final boolean isEmpty =
-                end <= first && first > all.control.first(); // it has only skipped frames that this site keeps
+        // Such a site has skipped frames that this one keeps, and has received none.
+        final boolean isEmpty = end <= first && first > all.control.first();
         final long counted = state == State.COUNTING && !isEmpty ? end : Math.min(end, entry.confirmed());
         entry.first(first);
         entry.confirm(counted, epochId, all.env.epochClock().time());

@@ -135,7 +135,6 @@ final class Catalog implements AutoCloseable {
                 return;
             }
             final Deletion deletion = new Deletion(stream.directory, site.env.clock());
-
             deletion.begin();
             streams.list();
             stream.log(

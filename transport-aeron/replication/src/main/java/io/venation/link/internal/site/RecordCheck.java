@@ -91,7 +91,7 @@ final class RecordCheck {
             final boolean mustFollow = seat.isCurrent()
                     ? isRecorded && other.lineage().contains(record.row().epochId())
                     : yieldsWithoutRow(seat, link, report);
-            long fork = seat.control.state().lineage.fork(other.lineage(), StreamEpoch::sequence);
+            final long fork = seat.control.state().lineage.fork(other.lineage(), StreamEpoch::sequence);
             final long first = Math.max(other.first(), seat.control.first());
             if (mustFollow
                     && first > 0

@@ -211,7 +211,6 @@ abstract class Seat {
     /** Enters the epoch for which this site is elected, unless a writer has not stopped yet. The journal must follow no peer. Any thread. */
     final void takeOver() throws IOException {
         if (!FrameJournal.hasWriter(stream.directory)) {
-
             final Members first = members().unrecorded().withSet(firstSize(), List.of());
             try (FrameJournal journal = stream.openJournal()) {
                 journal.lead(

@@ -134,7 +134,7 @@ abstract class StreamContext {
      * A peer that still has a deleted stream of this name counts as empty. So does one with a foreign stream, for a new copy. An empty
      * peer that can be a former owner counts as silent.
      */
-    Report reportOf(final ReportExchange exchange) {
+    final Report reportOf(final ReportExchange exchange) {
         final Report other = exchange.received(name);
         if (other != null && other.journal() != null && !isStray(other)) {
             return other;

@@ -13,7 +13,7 @@ final class PlantedFailoverBugsTest {
 
     /** The bugs are: a read ends the wait for a site, any copy takes over, and a site is admitted before it has caught up. */
     @ParameterizedTest
-    @CsvSource({"GroupSeat, mayStopAwaiting(, 1409", "GroupSeat, isMember(, 1657", "StreamSeat, hasCaughtUp(, 2662"})
+    @CsvSource({"GroupSeat, mayStopAwaiting(, 1409", "GroupSeat, isMember(, 1696", "StreamSeat, hasCaughtUp(, 3131"})
     void shouldFindConditionThatAlwaysHolds(final String type, final String method, final long seed)
             throws ReflectiveOperationException {
         new PlantedBug(SITE + type, method, code -> code.iconst_1().ireturn())
@@ -26,7 +26,7 @@ final class PlantedFailoverBugsTest {
                         SITE + "StreamSeat",
                         "hasAdmitted(",
                         code -> code.iconst_1().ireturn())
-                .assertFound(120, BROKEN, LinkFault.ARBITER);
+                .assertFound(140, BROKEN, LinkFault.ARBITER);
     }
 
     @Test
@@ -35,16 +35,16 @@ final class PlantedFailoverBugsTest {
                         "io.venation.link.internal.site.DiskProbe",
                         "isFailing(",
                         code -> code.iconst_0().ireturn())
-                .assertFound(637, "its disk is dead", LinkFault.DEAD_DISK);
+                .assertFound(706, "its disk is dead", LinkFault.DEAD_DISK);
     }
 
     @Test
     void shouldFindRecordThatIsWrittenAgainInItsOldSeries() throws ReflectiveOperationException {
         new PlantedBug(
                         "io.venation.link.internal.arbiter.Generations",
-                        "isOfRow(",
-                        code -> code.iconst_0().ireturn())
-                .assertFound(2073, BROKEN, LinkFault.SECOND_ARBITER);
+                        "nextStart(",
+                        code -> code.lload(0).lreturn())
+                .assertFound(2103, BROKEN, LinkFault.SECOND_ARBITER);
     }
 
     @Test
