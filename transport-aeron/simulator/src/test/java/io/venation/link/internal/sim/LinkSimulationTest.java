@@ -479,7 +479,7 @@ final class LinkSimulationTest {
         "link.internal.peer.Follower, hasAwaitedFrames(, true, 839, is acknowledged with replicated=",
         "journal.internal.PeerStatus, sharesIdentity(, false, 289, is acknowledged with replicated=",
         "link.internal.peer.Peer, mayPromote(, true, 324, a read-only site has moved",
-        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 539, records a gap",
+        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 724, records a gap",
         "journal.internal.SharedPosition, hasPassed(, false, 333, moves the shared consumer"
     })
     void shouldFindBrokenRule(
