@@ -302,7 +302,8 @@ final class LinkTest {
             IoUtil.delete(copy.toFile(), false);
             Files.move(backup, copy);
             try (LinkAgent sink = sink("copy", false)) {
-                Turns.until(() -> Halves.control(source).peer("copy").durable() == 20, source, sink);
+                // A restored directory counts from 0, and its first report can already include new frames.
+                Turns.until(() -> Halves.control(source).peer("copy").durable() == 0, source, sink);
                 Turns.until(() -> hasAll(source, "copy"), source, sink);
             }
         }
