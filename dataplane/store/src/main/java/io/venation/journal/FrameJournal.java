@@ -279,6 +279,7 @@ public final class FrameJournal implements AutoCloseable {
         restart.settle();
         new JournalRewind(directory, control, kernels, files).settle();
         restart.migrate();
+        dropEndOfOtherHistory();
         final JournalEnd found = JournalEnd.find(directory, control, kernels);
         publishSegments(found);
         final JournalEnd end =
@@ -302,10 +303,50 @@ public final class FrameJournal implements AutoCloseable {
         if (control.state().hasEndOfPeer && !end.lacksFrames()) {
             control.keeper.tryUpdate(state -> state.hasEndOfPeer &= state.end.sequence() > next(), files);
         }
+        if (purpose == Purpose.WRITE) {
+            requireNoOlderFile();
+        }
         if (purpose == Purpose.WRITE && !control.state().gaps.gaps().isEmpty()) {
             // The gaps of a former source can reach beyond the end.
             control.keeper.update(
                     state -> state.gaps = state.gaps.until(new ChainPosition(next(), chainHead())), files);
+        }
+    }
+
+    /** The writer of a restored original can have reached the end of a peer with other frames. That end must not prove them damaged. */
+    private void dropEndOfOtherHistory() throws IOException {
+        final ChainPosition end = control.state().end;
+        if (!control.state().hasEndOfPeer) {
+            return;
+        }
+
+        final long first = control.header().segmentOf(Math.max(0, end.sequence() - 1));
+        try (JournalReader reader = new JournalReader(directory, control, kernels)) {
+            final SegmentHeader header = reader.segmentHeader(first);
+            if (header != null && JournalEnd.contradicts(reader, first, end)) {
+                control.keeper.update(
+                        state -> {
+                            state.end = new ChainPosition(first, header.chainHead());
+                            state.hasEndOfPeer = false;
+                        },
+                        files);
+            }
+        }
+    }
+
+    /** A file from before a rewind has valid frames. A writer would continue their numbers, which belong to another history. */
+    private void requireNoOlderFile() throws IOException {
+        final long first = control.header().segmentOf(Math.max(0, next() - 1));
+        try (JournalReader reader = new JournalReader(directory, control, kernels)) {
+            if (control.generation() > 0
+                    && JournalEnd.contradicts(reader, first, new ChainPosition(next(), chainHead()))) {
+                control.damagedAgain(first);
+                throw new StoreException(
+                        directory,
+                        "the frames from " + first
+                                + " on belong to another history, as those of a restored file do. Repair them: venation link verify "
+                                + directory);
+            }
         }
     }
 

@@ -130,21 +130,21 @@ record JournalEnd(ChainPosition known, long next, Digest chainHead, long durable
         final SegmentHeader header = reader.segmentHeader(end);
         return header != null
                 && header.equals(control.header().at(end, header.chainHead()))
-                && !contradicts(reader, control, first, start(header));
+                && !(control.generation() > 0 && contradicts(reader, first, start(header)));
     }
 
     /** Returns whether an older file has brought back frames after the end at which the last writer has stopped. */
     private static boolean isFromBeforeRewind(
             final JournalReader reader, final JournalView control, final ChainPosition known) throws IOException {
-        return control.file().isAt(known)
-                && contradicts(reader, control, control.header().segmentOf(known.sequence()), known);
+        return control.generation() > 0
+                && control.file().isAt(known)
+                && contradicts(reader, control.header().segmentOf(known.sequence()), known);
     }
 
     /** Returns whether valid frames lead to another chain head than a recorded one, as those do that a rewind has removed. */
-    private static boolean contradicts(
-            final JournalReader reader, final JournalView control, final long first, final ChainPosition recorded)
+    static boolean contradicts(final JournalReader reader, final long first, final ChainPosition recorded)
             throws IOException {
-        final Digest head = control.generation() == 0 ? null : reader.chainHead(first, recorded.sequence());
+        final Digest head = reader.chainHead(first, recorded.sequence());
         return head != null
                 && !head.equals(recorded.chainHead())
                 && reader.validEnd(first, recorded.sequence()) == recorded.sequence();

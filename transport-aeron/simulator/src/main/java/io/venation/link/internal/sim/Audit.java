@@ -86,11 +86,14 @@ final class Audit {
     /** Returns whether an original's new messages must reach a copy, whatever their writer waits for. A full disk can refuse that record. */
     boolean needsCopy(final Host host, final Reign reign) {
         final SiteState state = StoredState.readDurable(host.disk);
+        final SiteState next =
+                StoredState.read(host.disk); // a killed command can have left a write that becomes durable later
         final boolean isFollowed = !reign.reported.isEmpty()
                 && !forgetting.contains(reign)
                 && !world.has(LinkFault.FULL_DISK)
                 && !host.holdings.isDamaged;
-        return world.arbiter == null && (isFollowed || (state != null && state.hasPeer));
+        return world.arbiter == null
+                && (isFollowed || (state != null && state.hasPeer && next != null && next.hasPeer));
     }
 
     /** Notes that the operator can have removed the last peer of a site. */
@@ -240,9 +243,15 @@ final class Audit {
         expose(message);
         if (siteCount >= world.hosts.size() - 1
                 && (reign.safe == null || reign.safe.number < message.number)
-                && world.hosts.stream().allMatch(other -> other.equals(host) || reign.isReported(other, message))) {
+                && world.hosts.stream().allMatch(other -> other.equals(host) || hasConfirmed(other, reign, message))) {
             reign.safe = message;
         }
+    }
+
+    /** A full disk can keep the payload of a frame that it has refused, while a clone of its site confirms that frame. */
+    private boolean hasConfirmed(final Host site, final Reign reign, final Message message) {
+        return reign.isReported(site, message)
+                && (!world.has(LinkFault.CLONES) || message.number < site.holdings.count());
     }
 
     /** Checks that a message below the high watermark of a site was durable at as many sites as its stream and its writers require. */

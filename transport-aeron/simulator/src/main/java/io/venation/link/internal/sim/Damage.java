@@ -260,6 +260,7 @@ final class Damage {
                     && !Objects.equals(backupReign, host.holdings.reign)
                     && !lacking(file).isEmpty()) {
                 host.holdings.staleSegment = file;
+                host.holdings.staleIds.or(lacking(file));
             }
             if (world.chance(50)) {
                 disk.replace(file, backup.get(file));

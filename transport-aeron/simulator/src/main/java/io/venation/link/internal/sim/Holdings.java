@@ -38,6 +38,9 @@ final class Holdings {
     /** The last segment that it has got from an earlier reign, or null. Only an original can show that those frames are wrong. */
     String staleSegment;
 
+    /** The ids that only such segments have brought back. A report of the site says nothing about them. */
+    final BitSet staleIds = new BitSet();
+
     /** Whether its last source is a read-only site, or is behind one. */
     boolean isRelayed;
 
@@ -143,7 +146,7 @@ final class Holdings {
     /** Notes that the site has reported the frames before a sequence as durable. */
     void onReport(final long frameEnd) {
         for (int id = present.length() - 1; id >= 0; id = present.previousSetBit(id - 1)) {
-            if (messages.get(id).frameEnd <= frameEnd) {
+            if (messages.get(id).frameEnd <= frameEnd && !staleIds.get(id)) {
                 onDurable(messages.get(id));
                 return;
             }

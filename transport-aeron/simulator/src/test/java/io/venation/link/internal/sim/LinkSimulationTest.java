@@ -210,6 +210,16 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldKeepTheFramesOfARestoredOriginalThatHasReachedItsPeersEnd() {
+        assertNull(run(660_109_000_500_104L).failure());
+    }
+
+    @Test
+    void shouldNotContinueASegmentFromBeforeARewind() {
+        assertNull(run(660_109_000_503_929L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
