@@ -119,6 +119,11 @@ final class Attempt {
 
     /** An original needs a new epoch to give up lost frames or to outrank a rival. It first takes back the frames that its copies have. */
     private Optional<Obstacle> ofOriginal(final Situation now) {
+        if (!isForced
+                && now.own().state().role() instanceof SiteRole.HandingOver) { // it resumes or becomes a copy soon
+            return isStalled(now) ? Obstacle.of("this site is handing the stream over") : Optional.empty();
+        }
+
         final boolean heals = now.own().lane() != Event.Lane.NONE;
         if (!heals && !now.own().isLocked()) {
             sources = ableToSend(now.neighbours().stream()

@@ -227,6 +227,10 @@ final class Arbitration extends Together {
 
     @Override
     public boolean isAbandoned(final String name, final Report peer) {
+        if (isList(name)) { // this site would have to give that list up again
+            final Row row = client.record() == null ? null : client.record().row();
+            return row != null && !peer.journal().lineage().contains(row.epochId());
+        }
         return peer.journal().durable() == 0
                 && peer.inquiry().generation() == 0
                 && isAbandoned(name, peer.journal().streamId());
@@ -236,6 +240,11 @@ final class Arbitration extends Together {
         return seat() != null
                 && !list.listings().containsKey(name)
                 && StreamIds.precedesTakeOver(streamId, seat().control.state().lineage, list.readEnd());
+    }
+
+    @Override
+    boolean overrulesRivals() {
+        return seat() != null && seat().succeeds() && seat().overrules();
     }
 
     @Override

@@ -79,7 +79,10 @@ interface Group {
         return Optional.empty();
     }
 
-    /** Returns whether a peer reports a stream that is empty, and that its creator has not listed before it was replaced. */
+    /**
+     * Returns whether a site without a stream must not copy that of a peer. That holds for a list without the recorded epoch, and for an
+     * empty stream that its creator has not listed before it was replaced.
+     */
     default boolean isAbandoned(final String name, final Report peer) {
         return false;
     }

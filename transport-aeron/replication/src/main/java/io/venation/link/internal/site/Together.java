@@ -308,10 +308,15 @@ class Together implements Ownership {
         return stream.streamId() != null
                 && !stream.isWritable()
                 && site.links.stream()
-                        .filter(link -> !leadsList(link))
+                        .filter(link -> overrulesRivals() || !leadsList(link))
                         .map(stream::reportOf)
                         .filter(Objects::nonNull)
                         .anyMatch(this::isPartner);
+    }
+
+    /** Returns whether this site has a better claim than any other that leads the list. */
+    boolean overrulesRivals() {
+        return false;
     }
 
     /** Two sites that both lead the list would take the streams from each other for ever. */

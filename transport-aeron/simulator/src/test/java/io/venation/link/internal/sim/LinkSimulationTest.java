@@ -220,6 +220,16 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldLetAPromotionWaitForTheEndOfAnOwnHandover() {
+        assertNull(run(660_109_001_000_395L).failure());
+    }
+
+    @Test
+    void shouldCompleteAForcedPromotionThatHasMovedOnlyTheList() {
+        assertNull(run(660_109_001_007_378L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
