@@ -358,6 +358,30 @@ final class AutomaticFailoverTest {
         }
     }
 
+    @Test
+    @Tag("nightly")
+    void shouldCreateAStreamOnlyWithTheMemberThatTheMinimumKeeps() throws Exception {
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false)) {
+            final String options = " --arbiter " + etcd.url() + " --min-in-sync 2";
+            try (Forked a = start("a", options);
+                    Forked b = start("b", options)) {
+                createStreams(a, b);
+                b.signal("STOP");
+                at("a/orders").write("write --lines --acknowledge durable", "one");
+                a.waitFor(() -> at("a/orders").out("status").contains("has 1 of the 2 sites"));
+
+                final CompletableFuture<Boolean> hasCopy = CompletableFuture.supplyAsync(() -> {
+                    at("a/stocks").out("create");
+                    return Files.exists(folder.resolve("b/stocks"));
+                });
+                a.waitFor(() -> a.err().contains("stocks: created the stream")
+                        && at("a/stocks").out("status").contains("has 1 of the 2 sites"));
+                b.signal("CONT");
+                assertTrue(hasCopy.get(), "the command has ended before the member had the stream");
+            }
+        }
+    }
+
     private Forked startNamed(final String site, final Etcd etcd) throws Exception {
         return Forked.start(
                 List.of(),
