@@ -276,7 +276,9 @@ public record StreamStatus(
             }
         } else if (members.size() == 0 && !Watermark.isAlone(state)) {
             warnings.add(
-                    "the arbiter does not name this site as the original, so it acknowledges nothing as in-sync. It needs the arbiter, and an answer of each peer if the record is new. If a peer is lost: venation link promote --force --alone");
+                    members.generation() == 0 && members.health().isMember()
+                            ? "the in-sync set has not confirmed this new stream, so it acknowledges nothing as in-sync. It needs the arbiter, and each site that --min-in-sync requires"
+                            : "the arbiter does not name this site as the original, so it acknowledges nothing as in-sync. It needs the arbiter, and an answer of each peer if the record is new. If a peer is lost: venation link promote --force --alone");
         } else if (!members.health().isMember() && !Watermark.isAlone(state)) {
             warnings.add(
                     "the arbiter has lost the record of this stream, so the in-sync set cannot change, and no site takes over. This site records it again when each peer has answered. If a peer is lost: venation link promote --force --alone");

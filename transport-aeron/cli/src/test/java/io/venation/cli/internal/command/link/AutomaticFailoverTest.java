@@ -375,7 +375,7 @@ final class AutomaticFailoverTest {
                     return Files.exists(folder.resolve("b/stocks"));
                 });
                 a.waitFor(() -> a.err().contains("stocks: created the stream")
-                        && at("a/stocks").out("status").contains("has 1 of the 2 sites"));
+                        && at("a/stocks").out("status").contains("has not confirmed this new stream"));
                 b.signal("CONT");
                 assertTrue(hasCopy.get(), "the command has ended before the member had the stream");
             }
