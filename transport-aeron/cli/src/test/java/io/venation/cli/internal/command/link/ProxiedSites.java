@@ -68,12 +68,16 @@ final class ProxiedSites implements AutoCloseable {
         processes[site].waitFor(() -> processes[site].err().contains("until interrupted"));
     }
 
-    /** Waits until the other site follows the original, and no site has a warning. */
+    /** Waits until the other site follows the original, which warns of nothing but the tails of earlier failovers. */
     void awaitCopy() throws Exception {
         processes[1 - original].waitFor(
                 () -> processes[1 - original].err().contains("connected to the stream " + stream)
                         && journals.get(1 - original).out("status").contains("streaming")
-                        && !journals.get(original).out("status").contains("warning"));
+                        && journals.get(original)
+                                .out("status")
+                                .lines()
+                                .filter(line -> line.startsWith("warning"))
+                                .allMatch(line -> line.contains("into the tail")));
     }
 
     void kill(final int site) throws IOException {
