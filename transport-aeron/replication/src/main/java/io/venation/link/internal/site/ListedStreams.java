@@ -137,6 +137,7 @@ final class ListedStreams {
         long silentNs = 0;
         boolean leadsAll = true;
         if (group != null && group.leads()) {
+            leadsAll = !listings.isEmpty() || group.isMember() || !hasOnlyCopies();
             for (final Map.Entry<String, Listing> entry : listings.entrySet()) {
                 final StreamSeat each = listedSeat(entry.getKey());
                 if (each == null ? !entry.getValue().isForming() : !each.isLed()) {
@@ -154,6 +155,11 @@ final class ListedStreams {
         if (group != null) {
             group.onStreams(group.leads() ? standing(leadsAll, sites, isAppending, nowNs) : Standing.UNKNOWN);
         }
+    }
+
+    /** Such a site can lack acknowledged messages, which a list without listings does not show. */
+    private boolean hasOnlyCopies() {
+        return !any(Seat::leads) && any(seat -> !seat.isBlank() && !list.hasDeletion(seat.streamId()));
     }
 
     private Standing standing(

@@ -215,6 +215,11 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldRecordNoCopyThatHasGotAListWithoutListings() {
+        assertNull(run(-9_044_147_356_631_167_648L).failure());
+    }
+
+    @Test
     void shouldNotContinueASegmentFromBeforeARewind() {
         assertNull(run(660_109_000_503_929L).failure());
     }
