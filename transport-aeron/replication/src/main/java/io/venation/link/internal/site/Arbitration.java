@@ -347,7 +347,7 @@ final class Arbitration extends Together {
                         && seat.leads()
                         && !seat.isRuled()
                         && !seizes
-                        && !listed.any(StreamSeat::isAwaitingEpoch)
+                        && !(seat.isCurrent() && listed.any(StreamSeat::isAwaitingEpoch)) // only a row can commit that epoch
                         && (seat.isRecorded() || check.rivals(seat).findAny().isEmpty()),
                 nowNs);
         hasFailingStream = listed.any(each -> each.leads() && each.isFailing());

@@ -235,6 +235,11 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldGatherTheStreamsIfATakeOverHasLostItsRow() {
+        assertNull(run(2_994_092_929_051_593_957L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
