@@ -122,13 +122,12 @@ public final class Peer {
         final boolean claimsEpoch = isInEpoch && other.isOriginal();
         if (other.isFenced()) { // it acknowledges nothing in an earlier epoch
             entry().met(control.state().epoch().id());
-            if (!entry().isSource() && control.state().isWritable()) { // `link gap` must not give these frames up
-                entry().hint(Math.max(
-                        entry().durable(),
-                        Math.min(
-                                other.durable(),
-                                control.state().lineage.fork(other.lineage(), StreamEpoch::sequence))));
-            }
+        }
+        if (control.state().isWritable() && !entry().isSource() && !entry().isStreaming()) {
+            // The peer confirms nothing without a lane, but `link gap` must not give its frames up.
+            final long fork = control.state().lineage.fork(other.lineage(), StreamEpoch::sequence);
+            final long end = Math.min(fork, Math.max(control.written(), control.expectedEnd()));
+            entry().hint(Math.max(entry().durable(), Math.min(other.durable(), end)));
         }
         if (claimsEpoch && control.state().isWritable()) {
             alert(Alert.TWIN);

@@ -1,12 +1,14 @@
 package io.venation.link.internal.sim;
 
 import io.venation.internal.codec.link.DurableDecoder;
+import io.venation.internal.codec.link.FetchRequestDecoder;
 import io.venation.internal.codec.link.FollowReplyDecoder;
 import io.venation.internal.codec.link.FollowRequestDecoder;
 import io.venation.internal.codec.link.MessageHeaderDecoder;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.sim.Messages.Message;
+import io.venation.link.internal.wire.LinkProtocol;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -44,7 +46,7 @@ final class Audit {
             case FollowReplyDecoder.TEMPLATE_ID -> {
                 world.roles.observe(host);
                 replies.put(server, site.reign);
-                server.peerHost.holdings.isRelayed |= host.isDrilled || (site.isRelayed && !site.isOriginal());
+                server.peerHost.holdings.isRelayed |= relays(host);
                 world.siteAudit.onReply(server);
             }
             case FollowRequestDecoder.TEMPLATE_ID -> {
@@ -62,8 +64,7 @@ final class Audit {
                         .wrapAndApplyHeader(message, 0, new MessageHeaderDecoder())
                         .next());
                 onReport(host, replies.get(server));
-                final Host source = server.program.host;
-                site.isRelayed = source.isDrilled || (source.holdings.isRelayed && !source.holdings.isOriginal());
+                site.isRelayed = relays(server.program.host);
                 if (!site.isRelayed) {
                     site.unrelayed.or(site.everDurable);
                 }
@@ -71,6 +72,20 @@ final class Audit {
             }
             default -> {}
         }
+    }
+
+    /** Observes a request for frames outside a lane, as a promotion sends it. */
+    void onFetch(final Host host, final Host source, final DirectBuffer message) {
+        final FetchRequestDecoder request =
+                new FetchRequestDecoder().wrapAndApplyHeader(message, 0, new MessageHeaderDecoder());
+        if (LinkProtocol.text(request.streamLength(), request::getStream).equals(Host.STREAM)) {
+            host.holdings.isRelayed |= relays(source);
+        }
+    }
+
+    /** Returns whether a site is read-only, or is behind such a site. */
+    private static boolean relays(final Host source) {
+        return source.isDrilled || (source.holdings.isRelayed && !source.holdings.isOriginal());
     }
 
     private void onReport(final Host host, final Reign reign) {

@@ -1,6 +1,7 @@
 package io.venation.link.internal.sim;
 
 import io.venation.aeron.internal.path.LineStatus;
+import io.venation.internal.codec.link.FetchRequestEncoder;
 import io.venation.internal.codec.link.FollowRequestDecoder;
 import io.venation.internal.codec.link.LaneSwitchDecoder;
 import io.venation.internal.codec.link.SiteReportDecoder;
@@ -196,6 +197,9 @@ final class MemoryChannel implements Channel {
         final byte[] bytes =
                 Arrays.copyOf(buffer.byteArray(), MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength());
         final MemoryChannel server = isServer ? this : other;
+        if (encoder instanceof FetchRequestEncoder && !program.mount.isKilled()) {
+            world.audit.onFetch(program.host, peerHost, new UnsafeBuffer(bytes));
+        }
         if (!program.mount.isKilled() && isAudited(server, new UnsafeBuffer(bytes))) {
             world.audit.onSent(program.host, server, encoder.sbeTemplateId(), new UnsafeBuffer(bytes));
         }

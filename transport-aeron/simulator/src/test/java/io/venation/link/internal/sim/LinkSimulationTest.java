@@ -2,6 +2,7 @@ package io.venation.link.internal.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Watermark;
@@ -237,6 +238,13 @@ final class LinkSimulationTest {
     @Test
     void shouldGatherTheStreamsIfATakeOverHasLostItsRow() {
         assertNull(run(2_994_092_929_051_593_957L).failure());
+    }
+
+    @Test
+    void shouldRefuseAGapWhileACopyWithoutALaneHasTheFrames() {
+        final StringBuilder trace = new StringBuilder();
+        assertNull(LinkSimulation.run(660_109_002_002_420L, EnumSet.allOf(LinkFault.class), trace::append).failure());
+        assertTrue(trace.toString().contains("gap: error: /orders: site-a has had frame 40"));
     }
 
     @Test
