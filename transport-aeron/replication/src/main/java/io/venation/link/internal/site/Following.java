@@ -16,6 +16,7 @@ import io.venation.link.internal.replica.Event;
 import io.venation.link.internal.request.Order;
 import io.venation.link.internal.sink.DiskFault;
 import io.venation.link.internal.sink.SinkStream;
+import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.Report;
 import java.io.IOException;
 import java.util.Comparator;
@@ -34,7 +35,7 @@ final class Following {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** A failed attempt at a frame. If the peer no longer has that frame, it can continue at {@code keptFrom}, which is otherwise -1. */
-    private record Refusal(Lineage lineage, long untilNs, long next, long keptFrom) {}
+    private record Refusal(Lineage lineage, long timeNs, long next, long keptFrom) {}
 
     private final StreamContext stream;
     /** Returns null without an arbiter or a journal. */
@@ -106,13 +107,13 @@ final class Following {
         refusals.entrySet().removeIf(refusal -> isOutdated(refusal.getKey(), refusal.getValue()));
         final boolean heals = state != null && state.isWritable() && updateHealing();
         final SourceChoice choice = new SourceChoice(stream, seat.get(), state, heals ? healedEnd : -1);
-        final Link afterGap = restarts() ? afterGap(choice) : null;
+        final Link afterGap = restarts() ? afterGap(choice, nowNs) : null;
         final Link best = afterGap != null
                 ? afterGap
                 : choice.best(
                         followed,
                         link -> refusals.containsKey(link)
-                                && nowNs - refusals.get(link).untilNs() < 0);
+                                && nowNs - refusals.get(link).timeNs() < RETRY_NS);
         if (copy != null && (best == null ? state != null && state.isWritable() : !best.equals(followed))) {
             stop();
         }
@@ -197,7 +198,7 @@ final class Following {
     }
 
     /** Returns the peer that leaves the shortest gap, if no peer has the next frame. Otherwise returns null. */
-    private Link afterGap(final SourceChoice choice) {
+    private Link afterGap(final SourceChoice choice, final long nowNs) {
         final List<Link> links = stream.site.links;
         final Link best = links.stream()
                 .filter(link -> lacksNext(link) && choice.isCandidate(link))
@@ -206,9 +207,13 @@ final class Following {
         if (best == null) {
             return null;
         }
+        final Refusal refusal = refusals.get(best);
+        // The source can have sent the frames to a peer before it has deleted them. That lane delivers them or ends in this time.
+        final boolean isRecent = nowNs - refusal.timeNs() < LinkProtocol.SOURCE_SILENCE_NS;
         for (final Link link : links) {
             if (!lacksNext(link)
-                    && (choice.mayHaveFramesBefore(link, refusals.get(best).keptFrom())
+                    && (choice.mayHaveFramesBefore(link, refusal.keptFrom())
+                            || (isRecent && choice.endsBefore(link, refusal.keptFrom()))
                             || choice.outweighs(link, best))) {
                 final String reason =
                         "--restart waits, because " + link.name() + " can still have frames that " + best.name()
@@ -288,7 +293,7 @@ final class Following {
     private void giveUp(final long nowNs) {
         // An original does not skip its own frames.
         final long keptFrom = copy.heals() ? -1 : copy.keptFrom();
-        refusals.put(followed, new Refusal(lineageOf(followed), nowNs + RETRY_NS, end(), keptFrom));
+        refusals.put(followed, new Refusal(lineageOf(followed), nowNs, end(), keptFrom));
         if (copy.needsRewind() && stream.site.options.arbitration() != null) {
             stream.logOnce("this site has other frames than " + followed.name()
                     + ", and rewinds when the arbiter names that site's epoch");

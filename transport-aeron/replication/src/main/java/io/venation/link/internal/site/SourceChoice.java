@@ -128,6 +128,12 @@ final class SourceChoice {
                 && (isCandidate(link) ? peer.durable() : end) > stream.served.control.durable();
     }
 
+    /** Returns whether a peer is a copy of this stream that lacks the last frame before a sequence. */
+    boolean endsBefore(final Link link, final long sequence) {
+        final Report.Journal peer = journalOf(link);
+        return peer != null && peer.isCopy() && peer.streamId().equals(state.streamId()) && peer.durable() < sequence;
+    }
+
     /** Returns whether only the first of two peers vouches for its frames. Those of the other can be from a clone of the original. */
     boolean outweighs(final Link link, final Link other) {
         return isCandidate(link) && vouches(link) && !vouches(other);

@@ -248,6 +248,11 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldSkipNoFramesThatAreOnTheirWayToAPeer() {
+        assertNull(run(660_109_002_014_166L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
