@@ -342,15 +342,18 @@ final class Arbitration extends Together {
             addListed(nowNs);
             own.attempt(() -> lead(own, seat, isIdle, nowNs));
         }
-        gather(
-                seat != null
-                        && seat.leads()
-                        && !seat.isRuled()
-                        && !seizes
-                        && !(seat.isCurrent() && listed.any(StreamSeat::isAwaitingEpoch)) // only a row can commit that epoch
-                        && (seat.isRecorded() || check.rivals(seat).findAny().isEmpty()),
-                nowNs);
+        gather(seat != null && mayGather(seat), nowNs);
         hasFailingStream = listed.any(each -> each.leads() && each.isFailing());
+    }
+
+    /** Returns whether this site leads a list that can become the recorded one, and gets no streams by a take-over. */
+    private boolean mayGather(final GroupSeat seat) {
+        final boolean takesOver = seizes || (seat.isCurrent() && listed.any(StreamSeat::isAwaitingEpoch));
+        return seat.leads()
+                && !seat.isRuled()
+                && !takesOver
+                && (seat.isRecorded()
+                        || ((seat.isFormed() || isUnused()) && check.rivals(seat).findAny().isEmpty()));
     }
 
     /** Returns a number that changes when a change of the list has come a step further. The next step then need not wait for the time of a turn. */

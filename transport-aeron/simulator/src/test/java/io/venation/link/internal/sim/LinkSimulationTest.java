@@ -253,6 +253,11 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldGatherNoStreamsForAListThatAnotherHasBeaten() {
+        assertNull(run(660_109_002_024_749L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
