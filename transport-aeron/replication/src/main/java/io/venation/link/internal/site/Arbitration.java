@@ -353,7 +353,8 @@ final class Arbitration extends Together {
                 && !seat.isRuled()
                 && !takesOver
                 && (seat.isRecorded()
-                        || ((seat.isFormed() || isUnused()) && check.rivals(seat).findAny().isEmpty()));
+                        || ((seat.isFormed() || isUnused())
+                                && check.rivals(seat).findAny().isEmpty()));
     }
 
     /** Returns a number that changes when a change of the list has come a step further. The next step then need not wait for the time of a turn. */

@@ -208,7 +208,8 @@ final class Following {
             return null;
         }
         final Refusal refusal = refusals.get(best);
-        // The source can have sent the frames to a peer before it has deleted them. That lane delivers them or ends in this time.
+        // The source can have sent the frames to a peer before it has deleted them. That lane delivers them or ends in
+        // this time.
         final boolean isRecent = nowNs - refusal.timeNs() < LinkProtocol.SOURCE_SILENCE_NS;
         for (final Link link : links) {
             if (!lacksNext(link)

@@ -243,7 +243,8 @@ final class LinkSimulationTest {
     @Test
     void shouldRefuseAGapWhileACopyWithoutALaneHasTheFrames() {
         final StringBuilder trace = new StringBuilder();
-        assertNull(LinkSimulation.run(660_109_002_002_420L, EnumSet.allOf(LinkFault.class), trace::append).failure());
+        assertNull(LinkSimulation.run(660_109_002_002_420L, EnumSet.allOf(LinkFault.class), trace::append)
+                .failure());
         assertTrue(trace.toString().contains("gap: error: /orders: site-a has had frame 40"));
     }
 
