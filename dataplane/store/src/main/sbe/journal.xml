@@ -86,6 +86,10 @@
     <field name="publications" id="44" type="uint64" description="changes when a holder of the lock has made the positions anew"/>
     <field name="failedForce" id="45" type="uint64" description="all bits set from a failed force of a segment until its frames are written again"/>
     <field name="awaitsPeers" id="46" type="uint64" description="all bits set while an original that has just started asks its peers"/>
+    <field name="foundBefore" id="47" type="uint64" description="a reader has forced the frames before this sequence"/>
+    <field name="foundHead" id="48" type="Digest"/>
+    <field name="found" id="49" type="uint64"/>
+    <field name="foundCheck" id="50" type="uint64" description="hash of the stream, the generation, the publications and that position"/>
   </sbe:message>
   <sbe:message name="PeerEntry" id="3" blockLength="512" description="state of the stream at another site, from the third page of the control file">
     <field name="name" id="1" type="PeerName"/>

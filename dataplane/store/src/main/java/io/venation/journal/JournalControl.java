@@ -142,6 +142,9 @@ public final class JournalControl implements JournalView, AutoCloseable {
                 return;
             }
             end.force(directory, this);
+            if (end.next() > end.known().sequence()) {
+                file.shareForcedEnd(position, version);
+            }
             found = new ControlFile.Found(position, Math.max(end.known().sequence(), expectedEnd()), null);
         } catch (final IOException e) { // the frames that are known to be durable stay readable
             found = new ControlFile.Found(JournalEnd.known(this), 0, e);

@@ -2,6 +2,7 @@ package io.venation.journal;
 
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.ChainPosition;
+import io.venation.journal.internal.ControlFile;
 import io.venation.journal.internal.JournalSegment;
 import io.venation.journal.internal.JournalView;
 import io.venation.journal.internal.SavedTail;
@@ -19,14 +20,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
  * Finds where the segments of a journal without a writer end. It changes no file, so readers and the next writer use the same rule:
  *
  * <ol>
- *   <li>The frames before the <i>known</i> end were durable. That end is the one of the state, or a later durable position in the control
- *       file whose check is right. These frames count even if they are damaged, and are missing if the segments end earlier.
+ *   <li>The frames before the <i>known</i> end were durable. That end is the one of the state, or a later one that a writer or a reader
+ *       has forced, if its check in the control file is right. These frames count even if they are damaged, and are missing if the segments end earlier.
  *   <li>The frames before the last {@code frames-N} were durable too.
  *   <li>Later frames count up to the first invalid one, also in the pending successors of a full segment.
  * </ol>
@@ -39,9 +41,11 @@ import java.util.stream.Stream;
  */
 record JournalEnd(ChainPosition known, long next, Digest chainHead, long durableEnd, List<Long> segments) {
     static ChainPosition known(final JournalView control) {
-        final ChainPosition cached = control.file().get(control.file().hints.durable);
-        final ChainPosition stored = control.state().end;
-        return cached != null && cached.sequence() > stored.sequence() ? cached : stored;
+        final ControlFile file = control.file();
+        return Stream.of(control.state().end, file.get(file.hints.durable), file.forcedEnd())
+                .filter(Objects::nonNull)
+                .max(Comparator.comparingLong(ChainPosition::sequence))
+                .orElseThrow();
     }
 
     /** Reads the end of the segments. Throws if the last one does not belong to the journal. */
@@ -75,7 +79,7 @@ record JournalEnd(ChainPosition known, long next, Digest chainHead, long durable
             }
             final long end = next;
             final SegmentHeader header = last < 0 ? null : reader.segmentHeader(last);
-            final ChainPosition start = Stream.of(state.end, cached, start(header), start(state.header))
+            final ChainPosition start = Stream.of(state.end, cached, known, start(header), start(state.header))
                     .filter(position -> position != null && position.sequence() <= end)
                     .max(Comparator.comparingLong(ChainPosition::sequence))
                     .orElse(null);

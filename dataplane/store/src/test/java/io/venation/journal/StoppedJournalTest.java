@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.SegmentFormat;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.store.PowerLoss;
@@ -25,7 +26,7 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads journals whose writer has ended. A reader gets all frames, and changes no file. */
+/** Reads journals whose writer has ended. A reader gets all frames, and changes only the cache. */
 final class StoppedJournalTest {
     private static final int DURABLE = 3;
 
@@ -53,15 +54,30 @@ final class StoppedJournalTest {
                 files.put(path, ByteBuffer.wrap(Files.readAllBytes(path)));
             }
         }
+        files.remove(directory.resolve(ControlMap.NAME));
         return files;
     }
 
     @Test
-    void shouldReadAllFramesOfAKilledWriterAndChangeNoFile() throws IOException {
+    void shouldReadAllFramesOfAKilledWriterAndChangeOnlyTheCache() throws IOException {
         write(folder, StoreFiles.PLAIN).abandon();
         final Map<Path, ByteBuffer> before = files(folder);
         frames.check(folder, 0, END);
         assertEquals(before, files(folder));
+    }
+
+    @Test
+    void shouldNotReuseTheNumbersOfLostFramesThatOnlyAReaderHasForced() throws IOException {
+        write(folder, StoreFiles.PLAIN).abandon();
+        frames.check(folder, 0, END);
+        Files.delete(SegmentFiles.pendingPath(folder, 2L * NumberedFrames.SEGMENT_FRAMES));
+
+        try (JournalControl control = JournalControl.open(folder)) {
+            assertEquals(END, control.expectedEnd());
+        }
+        final String refusal = assertThrows(StoreException.class, () -> frames.open(folder, false))
+                .getMessage();
+        assertTrue(refusal.contains("to " + (END - 1) + " were durable and are missing"), refusal);
     }
 
     @Test

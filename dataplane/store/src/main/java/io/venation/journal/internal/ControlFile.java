@@ -136,6 +136,27 @@ public final class ControlFile implements AutoCloseable {
         assumption = new Assumption(found, version);
     }
 
+    /**
+     * Tells all processes that a reader has forced the frames before an end, so that their loss is noticed. It needs no lock, because all
+     * readers find the same end. It counts until the positions are made anew. The version is from before the search.
+     */
+    public void shareForcedEnd(final ChainPosition end, final Version version) {
+        if (hints.isWritable() && end.chainHead() != null && version.equals(version())) {
+            hints.found().set(end.sequence(), end.chainHead().toBytes(), tagOfReaders(version));
+        }
+    }
+
+    /** Returns the end that a reader has shared, or null. */
+    public ChainPosition forcedEnd() {
+        final byte[] head = new byte[ReceiptLayout.DIGEST_LENGTH];
+        final long sequence = hints.found().copy(head, tagOfReaders(version()));
+        return sequence < 0 ? null : new ChainPosition(sequence, Digest.read(head, 0));
+    }
+
+    private static long tagOfReaders(final Version version) {
+        return ControlPosition.mix(version.tag, version.publications);
+    }
+
     /** Returns what this object assumes, or null. Allocates nothing. */
     public Found found() {
         final Assumption last = assumption;

@@ -64,6 +64,8 @@ public final class ControlMap implements AutoCloseable {
             POSITIONS_OFFSET + JournalControlEncoder.publicationsEncodingOffset();
     private static final int FAILED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.failedForceEncodingOffset();
     private static final int AWAITS_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.awaitsPeersEncodingOffset();
+    private static final int FOUND_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.foundBeforeEncodingOffset();
+    private static final int FOUND_CHECK_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.foundCheckEncodingOffset();
     private static final int RECENT_TIMES_OFFSET = POSITIONS_OFFSET + 2_048;
     private static final int RECENT_TIME_COUNT = 256;
     /** If the two times of a frame differ by more, the exact one belongs to another frame. */
@@ -235,6 +237,11 @@ public final class ControlMap implements AutoCloseable {
 
     public void onPublished() {
         add(PUBLICATIONS_OFFSET, 1);
+    }
+
+    /** Returns the position that readers set. Each object is new, because it would keep the value that it has set. */
+    public ControlPosition found() {
+        return new ControlPosition(memory, FOUND_OFFSET, FOUND_CHECK_OFFSET);
     }
 
     /** Returns whether frames can be readable, although no force would make them durable. */
