@@ -1,10 +1,10 @@
-package io.venation.link.internal.site;
+package io.venation.link.internal.replica;
 
 import java.util.Map;
 import java.util.Set;
 
 /**
- * Sums up the listed streams of a site for its {@link GroupSeat}. The other sites appear as their tags.
+ * Sums up the listed streams of a site for its {@link GroupReplica}. The other sites appear as their tags.
  *
  * @param leadsAll  whether this site leads each stream that can have acknowledged a message, or is elected to.
  * @param stalledNs for how long a site has kept some stream waiting.
@@ -13,8 +13,13 @@ import java.util.Set;
  * @param ready     the joining sites that have caught up with each stream, and whose directories the list admits.
  * @param listEnd   the end of the list's frames that say so.
  */
-record Standing(
+public record Standing(
         boolean leadsAll, Map<Long, Long> stalledNs, Set<Long> barred, Set<Long> near, Set<Long> ready, long listEnd) {
     /** Of a site that cannot read its list. */
-    static final Standing UNKNOWN = new Standing(false, Map.of(), Set.of(), Set.of(), Set.of(), 0);
+    public static final Standing UNKNOWN = new Standing(false, Map.of(), Set.of(), Set.of(), Set.of(), 0);
+
+    /** Returns whether a site has each acknowledged message, or the operator has given up the others. */
+    public boolean entitles(final GroupClaim site) {
+        return site.isMember() || leadsAll;
+    }
 }

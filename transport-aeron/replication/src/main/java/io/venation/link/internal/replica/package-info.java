@@ -12,5 +12,7 @@
  * </pre>
  *
  * <p>Each step is durable before it is reported. Only the grant makes a new original, and it ends the old one in the same write.
+ *
+ * <p>With an arbiter, {@link io.venation.link.internal.replica.GroupReplica} decides on the in-sync set of all streams in the same way.
  */
 package io.venation.link.internal.replica;

@@ -11,6 +11,7 @@ import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.arbiter.FormerRecord;
 import io.venation.link.internal.arbiter.RecordClient;
+import io.venation.link.internal.replica.Standing;
 import io.venation.link.internal.request.Order;
 import io.venation.link.internal.request.Reply;
 import io.venation.link.internal.wire.Report;
@@ -527,14 +528,14 @@ final class Arbitration extends Together {
                 && !record.isPaused()
                 && (record.isReleased()
                         || Math.min(client.unchangedNs(), seat.unservedNs(nowNs)) >= settings.silenceNs())) {
-            final Row seized =
+            final Optional<Row> seized =
                     seat.isMember() && isKnown && list.readEnd() >= record.row().position() && listed.mayTakeOver()
                             ? seat.seize()
-                            : null;
-            if (seized != null) {
+                            : Optional.empty();
+            if (seized.isPresent()) {
                 seizes = true;
                 isSuccessor = record.isReleased();
-                return seized;
+                return seized.get();
             }
             seat.stream.logOnce(
                     "the original is silent or has stopped, but this site does not take over, because it is not in sync or is damaged");

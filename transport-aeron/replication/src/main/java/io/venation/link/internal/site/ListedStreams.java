@@ -2,6 +2,7 @@ package io.venation.link.internal.site;
 
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
+import io.venation.link.internal.replica.Standing;
 import io.venation.link.internal.wire.Report;
 import java.io.IOException;
 import java.util.ArrayList;

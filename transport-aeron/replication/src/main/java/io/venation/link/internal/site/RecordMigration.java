@@ -2,6 +2,7 @@ package io.venation.link.internal.site;
 
 import io.venation.link.internal.arbiter.FormerRecord;
 import io.venation.link.internal.arbiter.FormerRecord.Row;
+import io.venation.link.internal.replica.Claim;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +84,7 @@ final class RecordMigration {
                         : seat.leads()
                                 && (row.epochId().equals(seat.members().overruled())
                                         || (seat.has(row.epochId())
-                                                && seat.descentFrom(row.epochId()) != Seat.Descent.SAME)));
+                                                && seat.descentFrom(row.epochId()) != Claim.Descent.SAME)));
     }
 
     /** Returns whether this site converts the record to take all streams over. */

@@ -5,39 +5,18 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Members;
+import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.journal.internal.Watermark;
+import io.venation.link.internal.replica.Claim;
 import io.venation.link.internal.wire.Report;
 import java.io.IOException;
-import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.BiPredicate;
 import java.util.function.LongUnaryOperator;
 
-/**
- * Applies the rules of automatic failover to one open journal. The record of the arbiter names the epoch of the list of the streams, and
- * that list names the epochs of the others. This class has the rules that both kinds of journal share. One thread.
- */
-abstract class Seat {
-    /** Tells how the epoch of a journal follows from an earlier one. Of several steps, the later constant counts. */
-    enum Descent {
-        /** The same site has led all the time. */
-        SAME,
-        /** Each original has handed over, so the members still have all that they had. */
-        ORDERLY,
-        FORCED,
-        NONE;
-
-        private static Descent of(final StreamEpoch epoch) {
-            return switch (epoch.cause()) {
-                case CREATION -> SAME;
-                case SWITCHOVER -> ORDERLY;
-                case TAKE_OVER, OLD_TAKE_OVER, GAP -> FORCED;
-            };
-        }
-    }
-
+/** Applies a {@link Claim} to one open journal. This class has the steps that the list and the other streams share. One thread. */
+abstract class Seat implements Claim {
     final StreamContext stream;
     final JournalControl control;
     final ArbiterSettings settings;
@@ -51,71 +30,22 @@ abstract class Seat {
         control = stream.served.control;
     }
 
-    /** Returns the epoch that the record or the list names, or null. */
-    abstract UUID namedEpoch();
-
-    /** Returns whether there is such an epoch, and nothing shows that it is outdated. */
-    abstract boolean isCurrent();
-
-    /** Returns whether this site gives up its own frames for the named epoch. */
-    abstract boolean mustYield();
-
-    /** Returns whether this site has been chosen to begin the named epoch, and may do so now. */
-    abstract boolean isElected();
-
-    /** Returns the size of the set with which it begins that epoch. */
+    /** Returns the size of the set with which this site begins the epoch for which it is elected. */
     abstract int firstSize();
 
-    final Members members() {
-        final Members stored = control.state().members;
-        return stored == null ? Members.NONE : stored;
+    @Override
+    public final SiteState state() {
+        return control.state();
     }
 
-    /** Returns the stored values without those of a directory from which this one was copied. */
-    final Members ownMembers() {
-        return members().directory() == tag ? members() : members().unrecorded();
+    @Override
+    public final long tag() {
+        return tag;
     }
 
-    /** Returns the highest generation that this site has stored. */
-    final long generation() {
-        return members().generation();
-    }
-
-    final boolean leads() {
-        return control.state().role().leads();
-    }
-
-    final UUID streamId() {
-        return control.state().streamId();
-    }
-
-    final UUID epochId() {
-        return control.state().epoch().id();
-    }
-
-    final Descent descentFrom(final UUID epochId) {
-        Descent descent = Descent.SAME;
-        for (final StreamEpoch epoch : control.state().lineage.epochs().reversed()) {
-            if (epoch.id().equals(epochId)) {
-                return descent;
-            }
-            descent = Collections.max(List.of(descent, Descent.of(epoch)));
-        }
-        return Descent.NONE;
-    }
-
-    final boolean has(final UUID epochId) {
-        return descentFrom(epochId) != Descent.NONE;
-    }
-
-    /** Returns whether this journal has never been in an epoch. */
-    final boolean isNew(final UUID epochId) {
-        return !has(epochId) && !control.state().departures.containsKey(epochId);
-    }
-
-    /** Returns whether the operator has replaced the named epoch by force. */
-    final boolean overrules() {
-        return namedEpoch().equals(members().overruled());
+    @Override
+    public final long durable() {
+        return control.durable();
     }
 
     /** Returns whether a lineage has the named epoch, and this journal must yield to it. */
@@ -165,27 +95,6 @@ abstract class Seat {
             }
         }
         return silentNs;
-    }
-
-    /** Returns whether each peer has answered, and none has a claim on the journal. Those that have it must also pass a test. */
-    final boolean isUndisputed(final BiPredicate<Link, Report> test) {
-        return stream.site.links.stream().allMatch(link -> {
-            final Report report = stream.reportOf(link);
-            if (report == null || report.journal() == null) {
-                return report != null && report.kind() != Report.Kind.UNKNOWN;
-            }
-            final Report.Journal other = report.journal();
-            return test.test(link, report)
-                    && switch (control.state().lineage.relationOf(other.lineage())) {
-                        case SAME ->
-                            other.isCopy()
-                                    && !other.isFenced()
-                                    && other.grant() == null
-                                    && other.durable() <= control.durable();
-                        case OLDER -> true;
-                        case NEWER, CONFLICT -> false;
-                    };
-        });
     }
 
     /** Keeps the clients away from an original that has just started, because a member can have replaced it meanwhile. */

@@ -565,7 +565,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
         final Report next = new Report(
                 site.options.name(),
                 kind,
-                allows(Order.REWIND),
+                allows(Order.REWIND) && (!isOpen() || rivalry().canYield()),
                 journal,
                 storedRequest(),
                 replica.refused(),

@@ -4,13 +4,9 @@ import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.peer.Peer;
-import io.venation.link.internal.request.Order;
 import io.venation.link.internal.wire.Report;
 import io.venation.link.internal.wire.SiteFacts;
 import java.util.Comparator;
-import java.util.List;
-import java.util.Objects;
-import java.util.UUID;
 import java.util.function.Predicate;
 
 /** Chooses the peer from which a site copies a stream, by the last reports. It lives for one decision. */
@@ -116,16 +112,8 @@ final class SourceChoice {
         final long end = Math.min(
                 Math.min(peer.durable(), fork),
                 fence == null || peer.lineage().contains(fence.id()) ? Long.MAX_VALUE : fence.sequence());
-        // During a change of the epoch, a peer is no source until both sites have entered the new one.
-        final boolean willFollow = relation == Lineage.Relation.OLDER
-                || peer.isFenced()
-                || (fence != null
-                        && relation != Lineage.Relation.CONFLICT
-                        && peerOf(link).vouchesForEpoch(peer.site()));
-        // A site in a drill is no source, but the operator must decide on its frames from before the drill.
-        return (isCandidate(link) || willFollow || relation == Lineage.Relation.NEWER)
-                && peer.first() < sequence
-                && (isCandidate(link) ? peer.durable() : end) > stream.served.control.durable();
+        // A peer that is no source can become one. If it does not, the operator must decide on its frames.
+        return peer.first() < sequence && (isCandidate(link) ? peer.durable() : end) > stream.served.control.durable();
     }
 
     /** Returns whether a peer is a copy of this stream that lacks the last frame before a sequence. */
@@ -211,29 +199,11 @@ final class SourceChoice {
         };
     }
 
-    /** In a conflict, {@code --rewind} names the loser. An original yields only if its rival does not, and a copy only if its original does. */
     private boolean yieldsTo(final Link link) {
-        if (!stream.allows(Order.REWIND) || (seat != null && seat.mustYield())) {
-            return false;
-        }
-        final UUID own =
-                Objects.requireNonNullElse(state.role().fence(), state.epoch()).id();
-        final List<Report> peers = stream.site.links.stream()
-                .map(stream::reportOf)
-                .filter(report -> report != null && report.journal() != null)
-                .toList();
-        final List<Report> allies = peers.stream()
-                .filter(report -> report.journal().lineage().contains(own))
-                .toList();
         final Report rival = stream.reportOf(link);
-        final boolean rivalStays = rival != null && !rival.rewinds();
-        if (state.isWritable()) { // in a chain, the rival is behind a copy that has yielded already
-            return rivalStays
-                    || (rival != null
-                            && allies.isEmpty()
-                            && peers.stream()
-                                    .allMatch(report -> report.journal().isCopy()));
-        }
-        return allies.stream().noneMatch(ally -> ally.journal().isOriginal() && !(ally.rewinds() && rivalStays));
+        return rival != null
+                && rival.journal() != null
+                && !(seat != null && seat.mustYield())
+                && stream.rivalry().yieldsTo(rival);
     }
 }

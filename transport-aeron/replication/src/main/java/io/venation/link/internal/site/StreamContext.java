@@ -5,6 +5,7 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.Retention;
 import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.replica.Replica;
+import io.venation.link.internal.replica.Rivalry;
 import io.venation.link.internal.request.Order;
 import io.venation.link.internal.source.SourceStream;
 import io.venation.link.internal.wire.Report;
@@ -79,6 +80,19 @@ abstract class StreamContext {
         }
         return !(order == Order.RESTART && isList()) // a list with a gap would lack streams
                 && (site.options.allows(order) || orders.contains(order) || site.group.allows(name, order));
+    }
+
+    /** Needs an open journal. */
+    final Rivalry rivalry() {
+        return new Rivalry(
+                served.control.state(),
+                allows(Order.REWIND),
+                site.links.stream()
+                        .map(this::reportOf)
+                        .filter(report -> report != null && report.journal() != null)
+                        .toList(),
+                site.links.stream()
+                        .allMatch(link -> reportOf(link) != null || link.sink().failure() != null));
     }
 
     final void log(final String event) {

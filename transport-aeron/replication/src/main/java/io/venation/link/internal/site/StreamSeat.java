@@ -68,17 +68,17 @@ final class StreamSeat extends Seat {
     }
 
     @Override
-    UUID namedEpoch() {
+    public UUID namedEpoch() {
         return listing == null ? null : listing.epochId();
     }
 
     @Override
-    boolean isCurrent() {
+    public boolean isCurrent() {
         return listing != null && group.isCurrent() && group.has(group.namedEpoch());
     }
 
     @Override
-    boolean mustYield() {
+    public boolean mustYield() {
         return isCurrent()
                 && (isCommitted || lacksCommittedEpoch())
                 && !has(listing.epochId())
@@ -161,7 +161,7 @@ final class StreamSeat extends Seat {
     }
 
     @Override
-    boolean isElected() {
+    public boolean isElected() {
         return isAwaitingEpoch() && isCurrent() && isCommitted && group.isMember();
     }
 
@@ -324,7 +324,7 @@ final class StreamSeat extends Seat {
                     isBlank() || (generation() == 0 && streamId().equals(stream.createdId));
             return leads()
                             && tag != 0
-                            && (isCreated || Watermark.isAlone(control.state()) || isUndisputed((_, _) -> true))
+                            && (isCreated || Watermark.isAlone(control.state()) || isUndisputed())
                             && stream.served.isInPlace()
                     ? new Listing(
                             streamId(),
@@ -359,6 +359,10 @@ final class StreamSeat extends Seat {
                         isForming,
                         directories)
                 : new Listing(streamId(), listing.epochId(), listing.end(), isForming, directories);
+    }
+
+    private boolean isUndisputed() {
+        return stream.site.links.stream().map(stream::reportOf).allMatch(this::isConcededBy);
     }
 
     /** Returns the end that the set has reached, if that is news for the list. */

@@ -21,7 +21,7 @@ import java.util.UUID;
  *
  * @param site    the name that the site gives itself. With keys, the name of its node counts instead.
  * @param kind    what the site has.
- * @param rewinds whether it runs with {@code --rewind}.
+ * @param rewinds whether it would give its epoch up in a conflict.
  * @param journal null unless the kind is {@link Kind#JOURNAL}.
  * @param request id of the epoch for which the site asks the original, or null.
  * @param refused id of a request that this original refuses, or null.

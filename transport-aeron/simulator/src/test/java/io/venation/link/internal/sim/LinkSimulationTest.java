@@ -259,6 +259,21 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldNotReuseTheNumbersThatAReaderHasForced() {
+        assertNull(run(660_109_002_100_655L).failure());
+    }
+
+    @Test
+    void shouldSkipNoFramesOfAReadOnlyPeerInTheFormerEpoch() {
+        assertNull(run(660_109_002_101_176L).failure());
+    }
+
+    @Test
+    void shouldNotSwapTheEpochsOfTwoSitesThatRewind() {
+        assertNull(run(660_109_002_106_442L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }

@@ -23,6 +23,9 @@ import java.util.stream.Stream;
 final class PlantedBug extends ClassLoader {
     private static final int SEED_COUNT = 2_000;
 
+    /** It would stop some bugs before the audit, which must find them by their effects. */
+    private static final String INVARIANTS = "io.venation.link.internal.replica.GroupInvariants";
+
     private final String className;
     private final String method;
     private final Consumer<CodeBuilder> body;
@@ -97,20 +100,24 @@ final class PlantedBug extends ClassLoader {
             return loaded;
         }
         try (InputStream in = getResourceAsStream(name.replace('.', '/') + ".class")) {
-            final byte[] bytes = name.equals(className) ? plant(in.readAllBytes()) : in.readAllBytes();
+            byte[] bytes = in.readAllBytes();
+            if (name.equals(className)) {
+                bytes = plant(bytes, method, body.andThen(_ -> isPlanted = true));
+            } else if (name.equals(INVARIANTS)) {
+                bytes = plant(bytes, "check(", CodeBuilder::return_);
+            }
             return defineClass(name, bytes, 0, bytes.length);
         } catch (final IOException e) {
             throw new ClassNotFoundException(name, e);
         }
     }
 
-    private byte[] plant(final byte[] bytes) {
+    private static byte[] plant(final byte[] bytes, final String method, final Consumer<CodeBuilder> body) {
         return ClassFile.of().transformClass(ClassFile.of().parse(bytes), (builder, element) -> {
             if (element instanceof final MethodModel model
                     && (model.methodName().stringValue() + model.methodType().stringValue()).startsWith(method)) {
                 builder.withMethodBody(
                         model.methodName(), model.methodType(), model.flags().flagsMask(), body);
-                isPlanted = true;
             } else {
                 builder.with(element);
             }

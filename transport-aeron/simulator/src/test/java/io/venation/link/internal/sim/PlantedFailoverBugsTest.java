@@ -8,22 +8,26 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Shows that the audit finds a break of each rule of automatic failover. */
 @Tag("slow")
 final class PlantedFailoverBugsTest {
-    private static final String SITE = "io.venation.link.internal.site.";
+    private static final String INTERNAL = "io.venation.link.internal.";
     private static final String BROKEN = "acknowledged as in-sync";
 
     /** The bugs are: a read ends the wait for a site, any copy takes over, and a site is admitted before it has caught up. */
     @ParameterizedTest
-    @CsvSource({"GroupSeat, mayStopAwaiting(, 1409", "GroupSeat, isMember(, 1696", "StreamSeat, hasCaughtUp(, 3131"})
+    @CsvSource({
+        "replica.GroupReplica, mayStopAwaiting(, 1409",
+        "replica.GroupClaim, isMember(, 1696",
+        "site.StreamSeat, hasCaughtUp(, 3131"
+    })
     void shouldFindConditionThatAlwaysHolds(final String type, final String method, final long seed)
             throws ReflectiveOperationException {
-        new PlantedBug(SITE + type, method, code -> code.iconst_1().ireturn())
+        new PlantedBug(INTERNAL + type, method, code -> code.iconst_1().ireturn())
                 .assertFound(seed, BROKEN, LinkFault.ARBITER);
     }
 
     @Test
     void shouldFindSiteThatIsAdmittedWithoutBeingAwaited() throws ReflectiveOperationException {
         new PlantedBug(
-                        SITE + "StreamSeat",
+                        INTERNAL + "site.StreamSeat",
                         "hasAdmitted(",
                         code -> code.iconst_1().ireturn())
                 .assertFound(140, BROKEN, LinkFault.ARBITER);
