@@ -111,12 +111,14 @@ public final class Peer {
         }
     }
 
-    /** Takes a report of this stream. */
+    /** Takes a report of this stream. It ends the alerts of earlier reports, which a slow connection can have brought late. */
     public void onReport(final Report.Journal other) throws IOException {
         if (journal == null && !entry().isIdentified()) {
             all.introduce(this, identity(other.site()));
         }
         journal = other;
+        clear(Alert.OTHER_STREAM);
+        clear(Alert.DRILL);
         reportedMs = all.env.epochClock().time();
         final boolean isInEpoch = meet(other.lineage(), other.site()) == Lineage.Relation.SAME;
         final boolean claimsEpoch = isInEpoch && other.isOriginal();
@@ -135,6 +137,7 @@ public final class Peer {
             alert(Alert.NOT_PERMITTED);
         } else if (isInEpoch) { // it can have entered this epoch before this site
             clear(Alert.NOT_PERMITTED);
+            clear(Alert.TWIN);
         }
     }
 

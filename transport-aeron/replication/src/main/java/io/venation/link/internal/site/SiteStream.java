@@ -34,6 +34,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -451,6 +452,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
     private List<Heard> hearPeers() throws IOException {
         final List<Heard> heard = new ArrayList<>();
         final Map<UUID, String> names = new HashMap<>();
+        final Map<Peer, Lineage> strangers = new LinkedHashMap<>();
         for (final ReportExchange exchange : List.copyOf(site.exchanges).reversed()) {
             final Report other = reportOf(exchange);
             if (other == null || other.journal() == null) {
@@ -463,11 +465,13 @@ final class SiteStream extends StreamContext implements AutoCloseable {
             }
             final Peer peer = served.peers.named(exchange.peer());
             if (!other.journal().streamId().equals(served.control.state().streamId())) {
-                peer.alert(alertFor(other.journal().lineage()));
+                strangers.put(peer, other.journal().lineage());
                 continue;
             }
             heard.addFirst(new Heard(peer, other, exchange));
         }
+        heard.forEach(each -> strangers.remove(each.peer())); // one of its two connections can be behind
+        strangers.forEach((peer, lineage) -> peer.alert(alertFor(lineage)));
         return heard;
     }
 
@@ -544,6 +548,11 @@ final class SiteStream extends StreamContext implements AutoCloseable {
                 fault);
     }
 
+    /** A list without an arbiter also rewinds without an order, but never in a conflict. */
+    private boolean canYield() {
+        return (isOrdered(Order.REWIND) || (seat() != null && seat.mustYield())) && (!isOpen() || rivalry().canYield());
+    }
+
     /** A new epoch ends the request, which the replica learns only in its next step. Nobody would use a grant for it. */
     private UUID storedRequest() {
         return isOpen() && Objects.equals(replica.request(), served.control.state().request) ? replica.request() : null;
@@ -565,7 +574,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
         final Report next = new Report(
                 site.options.name(),
                 kind,
-                allows(Order.REWIND) && (!isOpen() || rivalry().canYield()),
+                canYield(),
                 journal,
                 storedRequest(),
                 replica.refused(),

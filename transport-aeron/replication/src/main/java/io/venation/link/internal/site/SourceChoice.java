@@ -46,6 +46,7 @@ final class SourceChoice {
                 .thenComparing(
                         link -> journalOf(link).isCopy() && journalOf(link).durable() > own)
                 .thenComparing(this::mayPromote)
+                .thenComparingLong(link -> state == null ? -journalOf(link).first() : 0)
                 .thenComparing(link -> link.equals(present));
         return stream.site.links.stream()
                 .filter(isRefused.negate())
@@ -138,7 +139,9 @@ final class SourceChoice {
             return false;
         }
         if (state == null) {
-            return peer.lineage().drill() == null || isOnlyDrill(link, peer);
+            // A site never gets the frames before its first one, and a peer that answers later can keep more.
+            return (peer.first() == 0 || peer.isOriginal() || stream.hasHeardAll())
+                    && (peer.lineage().drill() == null || isOnlyDrill(link, peer));
         }
         if (!peer.streamId().equals(state.streamId())
                 || !admits(link, peer.lineage(), peer.site(), peer.isOriginal())) {

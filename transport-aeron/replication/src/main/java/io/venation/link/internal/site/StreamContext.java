@@ -79,7 +79,12 @@ abstract class StreamContext {
             return site.group.allows(name, order);
         }
         return !(order == Order.RESTART && isList()) // a list with a gap would lack streams
-                && (site.options.allows(order) || orders.contains(order) || site.group.allows(name, order));
+                && (isOrdered(order) || site.group.allows(name, order));
+    }
+
+    /** Returns whether the operator allows a step, by an option or with a command. */
+    final boolean isOrdered(final Order order) {
+        return site.options.allows(order) || orders.contains(order);
     }
 
     /** Needs an open journal. */
@@ -91,8 +96,12 @@ abstract class StreamContext {
                         .map(this::reportOf)
                         .filter(report -> report != null && report.journal() != null)
                         .toList(),
-                site.links.stream()
-                        .allMatch(link -> reportOf(link) != null || link.sink().failure() != null));
+                hasHeardAll());
+    }
+
+    /** Returns whether each peer has reported, or is unreachable. */
+    final boolean hasHeardAll() {
+        return site.links.stream().allMatch(link -> reportOf(link) != null || link.sink().failure() != null);
     }
 
     final void log(final String event) {

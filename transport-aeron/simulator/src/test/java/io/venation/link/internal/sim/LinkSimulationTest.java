@@ -274,6 +274,21 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldNotBeginAtACopyThatKeepsLessBeforeTheOriginalAnswers() {
+        assertNull(run(660_109_003_304_638L).failure());
+    }
+
+    @Test
+    void shouldNotReportAListAsALoserBeforeItSeesTheConflict() {
+        assertNull(run(660_109_003_307_674L).failure());
+    }
+
+    @Test
+    void shouldEndTheAlertOfALateReport() {
+        assertNull(run(660_109_003_310_854L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
