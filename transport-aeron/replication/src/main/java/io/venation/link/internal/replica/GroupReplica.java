@@ -45,6 +45,9 @@ public final class GroupReplica {
     /** The start of the series that this original has begun in its present epoch and process, or 0. */
     private long ownSeries;
 
+    /** The highest generation that the peers had reported before the present request to the arbiter began. */
+    private long askedGeneration;
+
     /** Of the last turn; null before the first. */
     private UUID epochId;
 
@@ -95,7 +98,7 @@ public final class GroupReplica {
         final Members set = now.leads() ? setOf(now, known, isOwnWrite) : known;
         final Members next = new Members(
                 now.tag(),
-                highestGeneration(now, answer.hasRecord()),
+                highestGeneration(now, answer),
                 set.size(),
                 set.awaited(),
                 minimum,
@@ -150,13 +153,18 @@ public final class GroupReplica {
      * Returns the generation to store. An original without a current row begins a series above all that any site knows. It uses no series
      * of another epoch or process, because a request of that one can still land at another arbiter.
      */
-    private long highestGeneration(final GroupSituation now, final boolean hasAnswer) {
+    private long highestGeneration(final GroupSituation now, final RecordClient.Answer answer) {
+        // A peer can have seen a row that has landed after this answer was read.
+        final boolean isConclusive = answer.hasRecord() && now.heardGeneration() <= Math.max(now.generation(), askedGeneration);
+        if (answer != RecordClient.Answer.NONE) {
+            askedGeneration = now.heardGeneration();
+        }
         final long known = Math.max(now.generation(), Generations.startOf(now.heardGeneration()));
         if (now.row() != null && Generations.admits(known, now.row().generation())) {
             return now.row().generation();
         }
         final long highest = Math.max(known, now.heardGeneration());
-        if (hasAnswer && now.leads() && (Generations.isOfRow(highest) || (highest != ownSeries && isUndisputed(now)))) {
+        if (isConclusive && now.leads() && (Generations.isOfRow(highest) || (highest != ownSeries && isUndisputed(now)))) {
             ownSeries = Generations.nextStart(highest);
         }
         return Math.max(known, ownSeries);

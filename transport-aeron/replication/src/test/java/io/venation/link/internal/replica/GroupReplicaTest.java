@@ -139,6 +139,14 @@ final class GroupReplicaTest {
         assertTrue(Generations.admits(series, propose().generation()));
     }
 
+    @Test
+    void shouldNotTakeARowForLostThatAPeerHasSeenDuringTheRequest() {
+        final Row landed = rowOf(state.epoch().id(), List.of(OWN));
+        peerGeneration = landed.generation();
+        assertEquals(0, answer(Answer.READ).generation());
+        assertEquals(Generations.nextStart(0), answer(Answer.READ).generation(), "a later request lacks it too");
+    }
+
     private void assertRefused(final GroupEffect effect, final String rule) {
         final GroupEvent event = new GroupEvent.Answered(Answer.READ, Members.NONE.health());
         final String error = assertThrows(
