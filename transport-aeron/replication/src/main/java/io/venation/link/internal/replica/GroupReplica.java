@@ -155,7 +155,8 @@ public final class GroupReplica {
      */
     private long highestGeneration(final GroupSituation now, final RecordClient.Answer answer) {
         // A peer can have seen a row that has landed after this answer was read.
-        final boolean isConclusive = answer.hasRecord() && now.heardGeneration() <= Math.max(now.generation(), askedGeneration);
+        final boolean isConclusive =
+                answer.hasRecord() && now.heardGeneration() <= Math.max(now.generation(), askedGeneration);
         if (answer != RecordClient.Answer.NONE) {
             askedGeneration = now.heardGeneration();
         }
@@ -164,7 +165,9 @@ public final class GroupReplica {
             return now.row().generation();
         }
         final long highest = Math.max(known, now.heardGeneration());
-        if (isConclusive && now.leads() && (Generations.isOfRow(highest) || (highest != ownSeries && isUndisputed(now)))) {
+        if (isConclusive
+                && now.leads()
+                && (Generations.isOfRow(highest) || (highest != ownSeries && isUndisputed(now)))) {
             ownSeries = Generations.nextStart(highest);
         }
         return Math.max(known, ownSeries);

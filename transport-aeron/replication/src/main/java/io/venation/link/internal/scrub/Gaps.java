@@ -63,7 +63,7 @@ public final class Gaps {
                 throw new StoreException(
                         directory,
                         holder + " frame " + first
-                                + ", so the link repairs it when that site is connected. If it is damaged there too, or the site is lost, add --force");
+                                + ". Connect that site, so that the link can repair the frame. If the repair fails, or the site is lost, add --force");
             }
         }
         FrameJournal.recordGap(directory, first, kernels, clock);

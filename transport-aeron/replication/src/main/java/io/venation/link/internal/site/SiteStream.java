@@ -550,7 +550,8 @@ final class SiteStream extends StreamContext implements AutoCloseable {
 
     /** A list without an arbiter also rewinds without an order, but never in a conflict. */
     private boolean canYield() {
-        return (isOrdered(Order.REWIND) || (seat() != null && seat.mustYield())) && (!isOpen() || rivalry().canYield());
+        return (isOrdered(Order.REWIND) || (seat() != null && seat.mustYield()))
+                && (!isOpen() || rivalry().canYield());
     }
 
     /** A new epoch ends the request, which the replica learns only in its next step. Nobody would use a grant for it. */

@@ -101,7 +101,8 @@ abstract class StreamContext {
 
     /** Returns whether each peer has reported, or is unreachable. */
     final boolean hasHeardAll() {
-        return site.links.stream().allMatch(link -> reportOf(link) != null || link.sink().failure() != null);
+        return site.links.stream()
+                .allMatch(link -> reportOf(link) != null || link.sink().failure() != null);
     }
 
     final void log(final String event) {
