@@ -64,7 +64,9 @@ final class Audit {
                         .wrapAndApplyHeader(message, 0, new MessageHeaderDecoder())
                         .next());
                 onReport(host, replies.get(server));
-                site.isRelayed = relays(server.program.host);
+                if (!server.program.isEnded()) { // its site can have another directory by now
+                    site.isRelayed = relays(server.program.host);
+                }
                 if (!site.isRelayed) {
                     site.unrelayed.or(site.everDurable);
                 }
