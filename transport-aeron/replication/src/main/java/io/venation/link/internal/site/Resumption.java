@@ -78,7 +78,6 @@ final class Resumption {
         final Report.Journal other = heard.journal();
         return other.isCopy()
                 && state.lineage.relationOf(other.lineage()) == Lineage.Relation.SAME
-                && other.durable() > stream.served.control.durable()
-                && other.durable() <= heard.peer().vouchedEnd(other.site());
+                && Math.min(other.durable(), heard.peer().vouchedEnd(other.site())) > stream.served.control.durable();
     }
 }

@@ -273,11 +273,17 @@ public final class SourceStream implements AutoCloseable {
         }
     }
 
-    /** Lets this original fetch the further frames that a copy of its epoch has reported. */
+    /**
+     * Lets this original fetch the further frames that a copy of its epoch has reported. If the copy vouches for only some of them, its request
+     * for a lane brings their chain head.
+     */
     public void adopt(final Peer copy, final Report.Journal journal) throws IOException {
-        if (journal.durable() > control.expectedEnd() && !journal.chainHead().equals(SegmentHeader.NO_HEAD)) {
+        final long end = Math.min(journal.durable(), copy.vouchedEnd(journal.site()));
+        if (end > control.expectedEnd() && !journal.chainHead().equals(SegmentHeader.NO_HEAD)) {
             copy.alert(Alert.ROLLED_BACK);
-            expectFrames(new ChainPosition(journal.durable(), journal.chainHead()), journal.messageCount() >= 0);
+            if (end == journal.durable()) {
+                expectFrames(new ChainPosition(end, journal.chainHead()), journal.messageCount() >= 0);
+            }
         }
     }
 

@@ -32,7 +32,11 @@ final class Network {
     }
 
     Channel.Dialer dialer(final Program program, final Host target) {
-        return handler -> new MemoryChannel(program, target, _ -> handler, null);
+        return handler -> {
+            program.dialed.removeIf(MemoryChannel::isEnded);
+            program.dialed.add(new MemoryChannel(program, target, _ -> handler, null));
+            return program.dialed.getLast();
+        };
     }
 
     /** Returns the other end of a new channel, or null if no process is reachable there. */

@@ -26,7 +26,12 @@ abstract class Program implements Trust, Turns {
     final Mount mount;
     final Path directory;
     final Environment env;
+
+    /** Those that it has accepted. */
     final List<MemoryChannel> channels = new ArrayList<>();
+
+    /** Those that it has opened. Its sinks run and close them. */
+    final List<MemoryChannel> dialed = new ArrayList<>();
 
     /** The last line that the process has logged, or the error with which it has ended. */
     String lastWords = "";

@@ -4,6 +4,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.sim.Messages.Message;
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -133,24 +134,37 @@ final class SiteAudit {
             return;
         }
         host.holdings.rescan();
-        for (final MemoryChannel channel : service.channels) {
+        for (final MemoryChannel channel : Stream.concat(service.channels.stream(), service.dialed.stream())
+                .toList()) {
             final Holdings other = channel.peerHost.holdings;
             other.rescan(); // it can just have rewound
             if (channel.hasReport()
+                    && !channel.isEnded()
                     && service.peers.contains(channel.peerHost)
                     && Objects.equals(other.reign, host.holdings.reign)
                     && !channel.peerHost.isDrilled
-                    && !other.isRelayed
                     && !other.isDamaged
                     && !hasTwinMessage(channel.peerHost)
                     && other.state.role().isCopy()
                     && writtenEnd(channel.peerHost) > end
                     && other.frameEnd() > end // that can be too high
-                    && !host.holdings.present.get(other.present.length() - 1)) {
+                    && lacksLastTrusted(host, other, end)) {
                 world.fail(host + " invites clients at frame " + end + ", but " + channel.peerHost
                         + " has further frames");
             }
         }
+    }
+
+    /** Returns whether an original lacks the last message of a copy that has not come through a read-only site. */
+    private boolean lacksLastTrusted(final Host host, final Holdings copy, final long end) {
+        final BitSet trusted = (BitSet) copy.present.clone();
+        if (copy.isRelayed) {
+            trusted.and(copy.unrelayed);
+        }
+        final int last = trusted.length() - 1;
+        return last >= 0
+                && !host.holdings.present.get(last)
+                && (!copy.isRelayed || world.messages.get(last).frameEnd > end);
     }
 
     private static long writtenEnd(final Host host) {

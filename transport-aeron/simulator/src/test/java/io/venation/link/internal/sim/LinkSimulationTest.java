@@ -289,6 +289,11 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldWaitForTheTrustedFramesOfACopyThatAlsoHasRelayedOnes() {
+        assertNull(run(660_109_003_400_474L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
