@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * @param known      see above.
  * @param next       sequence after the frames that the segments have.
  * @param chainHead  head of the receipt chain there, or null if it is lost.
- * @param durableEnd the frames from here on may need a force.
+ * @param durableEnd the frames from here on may need a force. That of a reader does not count, because it writes nothing again.
  * @param segments   first sequences of the last {@code frames-N} and of its pending successors.
  */
 record JournalEnd(ChainPosition known, long next, Digest chainHead, long durableEnd, List<Long> segments) {
@@ -88,7 +88,7 @@ record JournalEnd(ChainPosition known, long next, Digest chainHead, long durable
                     known,
                     next,
                     head == null ? reader.chainHead(next) : head,
-                    cached != null ? cached.sequence() : known.sequence(),
+                    (cached != null ? cached : state.end).sequence(),
                     segments);
         }
     }

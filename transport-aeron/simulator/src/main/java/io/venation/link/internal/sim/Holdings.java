@@ -133,6 +133,9 @@ final class Holdings {
         if (saved != null) {
             gaps.add(name.group(1));
             world.siteAudit.onGap(host, saved.end.sequence());
+            if (world.siteAudit.hasTwinMessage(host)) { // a clone can have used more numbers than the original
+                count = 0;
+            }
         }
     }
 

@@ -294,6 +294,11 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldWriteFramesAgainThatOnlyAReaderHasForced() {
+        assertNull(run(660_109_003_600_639L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
@@ -595,7 +600,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.site.Losses",
                         "describe(",
                         code -> code.loadConstant("").areturn())
-                .assertFound(25_030, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
+                .assertFound(29_560, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
     }
 
     @Test

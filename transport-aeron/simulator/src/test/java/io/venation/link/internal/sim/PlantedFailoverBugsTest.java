@@ -14,9 +14,9 @@ final class PlantedFailoverBugsTest {
     /** The bugs are: a read ends the wait for a site, any copy takes over, and a site is admitted before it has caught up. */
     @ParameterizedTest
     @CsvSource({
-        "replica.GroupReplica, mayStopAwaiting(, 1409",
+        "replica.GroupReplica, mayStopAwaiting(, 1755",
         "replica.GroupClaim, isMember(, 1696",
-        "site.StreamSeat, hasCaughtUp(, 3131"
+        "site.StreamSeat, hasCaughtUp(, 3832"
     })
     void shouldFindConditionThatAlwaysHolds(final String type, final String method, final long seed)
             throws ReflectiveOperationException {
@@ -48,7 +48,7 @@ final class PlantedFailoverBugsTest {
                         "io.venation.link.internal.arbiter.Generations",
                         "nextStart(",
                         code -> code.lload(0).lreturn())
-                .assertFound(2103, BROKEN, LinkFault.SECOND_ARBITER);
+                .assertFound(2975, BROKEN, LinkFault.SECOND_ARBITER);
     }
 
     @Test
