@@ -135,6 +135,7 @@ final class Holdings {
             world.siteAudit.onGap(host, saved.end.sequence());
             if (world.siteAudit.hasTwinMessage(host)) { // a clone can have used more numbers than the original
                 count = 0;
+                rescan();
             }
         }
     }
