@@ -4,6 +4,7 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.request.Request;
 import io.venation.link.internal.scrub.Gaps;
+import io.venation.link.internal.site.StreamList;
 import io.venation.link.internal.write.Originals;
 import java.util.Comparator;
 import java.util.List;
@@ -332,7 +333,8 @@ final class Operator {
         world.trace(host + " gets a new directory");
         host.stop(Program.class);
         host.disk.delete(Host.DIRECTORY);
-        host.advice.clear();
+        // The list keeps its directory, and so its conflict.
+        host.advice.removeIf(line -> !(line.startsWith(StreamList.NAME) && line.contains(CONFLICT)));
         host.creates = false;
         host.holdings.isDamaged = true;
         world.roles.onReplaced(host);

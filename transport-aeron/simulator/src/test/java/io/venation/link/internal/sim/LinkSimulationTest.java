@@ -299,6 +299,11 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldEndAConflictOfTheListWithoutARecord() {
+        assertNull(run(660_109_003_701_020L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
