@@ -36,7 +36,8 @@ import java.util.stream.Stream;
  * @param known      see above.
  * @param next       sequence after the frames that the segments have.
  * @param chainHead  head of the receipt chain there, or null if it is lost.
- * @param durableEnd the frames from here on may need a force. That of a reader does not count, because it writes nothing again.
+ * @param durableEnd the frames from here on may need a force. A reader's force does not move this end, because after a failed force only
+ *                   a writer can save the frames.
  * @param segments   first sequences of the last {@code frames-N} and of its pending successors.
  */
 record JournalEnd(ChainPosition known, long next, Digest chainHead, long durableEnd, List<Long> segments) {

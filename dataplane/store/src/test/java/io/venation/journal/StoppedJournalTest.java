@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.venation.internal.codec.journal.JournalControlEncoder;
 import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.SegmentFormat;
+import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.store.PowerLoss;
 import io.venation.store.SmallDisk;
@@ -26,7 +28,7 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads journals whose writer has ended. A reader gets all frames, and changes only the cache. */
+/** Reads journals whose writer has ended. A reader gets all frames, and stores only their end. */
 final class StoppedJournalTest {
     private static final int DURABLE = 3;
 
@@ -54,12 +56,15 @@ final class StoppedJournalTest {
                 files.put(path, ByteBuffer.wrap(Files.readAllBytes(path)));
             }
         }
-        files.remove(directory.resolve(ControlMap.NAME));
+        // Only the position that a reader has found may change.
+        final int start = SegmentHeader.PAGE_LENGTH + JournalControlEncoder.foundBeforeEncodingOffset();
+        final int end = SegmentHeader.PAGE_LENGTH + JournalControlEncoder.foundCheckEncodingOffset() + Long.BYTES;
+        files.get(directory.resolve(ControlMap.NAME)).put(start, new byte[end - start]);
         return files;
     }
 
     @Test
-    void shouldReadAllFramesOfAKilledWriterAndChangeOnlyTheCache() throws IOException {
+    void shouldReadAllFramesOfAKilledWriterAndStoreOnlyTheirEnd() throws IOException {
         write(folder, StoreFiles.PLAIN).abandon();
         final Map<Path, ByteBuffer> before = files(folder);
         frames.check(folder, 0, END);

@@ -16,7 +16,7 @@ import java.util.UUID;
  * @param hasHeardAll whether each peer has reported, or is unreachable.
  */
 public record Rivalry(SiteState state, boolean mayRewind, List<Report> peers, boolean hasHeardAll) {
-    /** A copy stays with an original that stays, and with an epoch for which it has given up that of a peer. */
+    /** A copy cannot yield while it hears an own original that will not, or if it has already given up the epoch of one of its peers. */
     public boolean canYield() {
         return mayRewind
                 && (state.isWritable()
