@@ -25,6 +25,9 @@ import java.util.stream.Stream;
 
 /** Runs the systems of some variants at the two ends of a line, with keys and their defaults. One thread. */
 public final class CommitSites implements AutoCloseable {
+    /** On two slow cores, the compilers of both sites need this time. Until then, a commit takes up to twice as long. */
+    public static final int WARM_UP_SECONDS = 20;
+
     private static final long BYTES_PER_SECOND = 125_000_000;
     private static final long QUEUE_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -183,14 +186,14 @@ public final class CommitSites implements AutoCloseable {
     }
 
     /** Returns the median commits of the floor and of an embedded link in each round, in µs. */
-    public static Figures<String> againstFloor(final int rounds, final long turnNs)
+    public static Figures<String> againstFloor(final long warmUpNs, final int rounds, final long turnNs)
             throws IOException, InterruptedException {
         final List<Variant> variants = List.of(Variant.FLOOR, Variant.EMBEDDED);
         final Figures<String> times = new Figures<>();
         try (ProcessDirectory folder = ProcessDirectory.create(Path.of(System.getProperty("java.io.tmpdir")));
                 CommitSites sites = new CommitSites(folder.path(), 0, "")) {
             sites.start(variants, null);
-            sites.turn(Variant.EMBEDDED, Load.closed(1), 2L * rounds * turnNs);
+            sites.turn(Variant.EMBEDDED, Load.closed(1), warmUpNs);
             times.measure(0, rounds, _ -> {
                 for (final Variant variant : variants) {
                     times.add(

@@ -226,7 +226,10 @@ final class GuardedRatios {
 
     /** Compares the commit of an embedded link with its floor. Returns no ratio on a disk whose fsync hardly counts. */
     static Map<String, double[]> commit(final boolean isLong) throws IOException, InterruptedException {
-        final Figures<String> times = CommitSites.againstFloor(ROUNDS, (isLong ? LONG_FACTOR : 1) * COMMIT_TURN_NS);
+        final long warmUpNs =
+                isLong ? TimeUnit.SECONDS.toNanos(CommitSites.WARM_UP_SECONDS) : 2L * ROUNDS * COMMIT_TURN_NS;
+        final Figures<String> times =
+                CommitSites.againstFloor(warmUpNs, ROUNDS, (isLong ? LONG_FACTOR : 1) * COMMIT_TURN_NS);
         final Figure floor = times.get("floor");
         return floor.min() < SHORTEST_FLOOR_US
                 ? Map.of()
