@@ -51,14 +51,19 @@ final class PromotionCall implements AutoCloseable {
     /** The site that this copy has last followed. */
     private Optional<PeerStatus> source = Optional.empty();
 
-    PromotionCall(final StreamContext stream, final Call call, final Request.Promote request) throws IOException {
+    /** The named epoch is the one that the arbiter or the list has for this stream. An original that lacks it needs a new one. */
+    PromotionCall(
+            final StreamContext stream, final Call call, final Request.Promote request, final Optional<UUID> namedEpoch)
+            throws IOException {
         this.stream = stream;
         this.call = call;
         this.request = request;
         control = stream.served.control;
         startEpoch = control.state().epoch().id();
         final FrameKernels kernels = stream.site.env.kernels();
-        needsEpoch = request.isForced() && Losses.needsEpoch(stream.directory, control, kernels);
+        needsEpoch = request.isForced()
+                && (Losses.needsEpoch(stream.directory, control, kernels)
+                        || !namedEpoch.map(control.state().lineage::contains).orElse(true));
         missing = control.state().members == null ? "" : Losses.describe(stream.directory, control, kernels, List.of());
         if (request.isAlone()) {
             OneDisk.refusal(control.state()).ifPresent(reason -> end(new Answer.Refused(reason)));

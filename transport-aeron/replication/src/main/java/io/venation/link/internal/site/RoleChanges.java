@@ -85,7 +85,7 @@ final class RoleChanges implements AutoCloseable {
 
     void add(final Call call, final Request.Promote request) throws IOException {
         failedNs = hasCalls() ? failedNs : OptionalLong.empty();
-        calls.add(new PromotionCall(stream, call, request));
+        calls.add(new PromotionCall(stream, call, request, recordedEpoch.get()));
     }
 
     /**

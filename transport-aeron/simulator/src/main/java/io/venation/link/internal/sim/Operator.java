@@ -18,6 +18,9 @@ final class Operator {
 
     private static final long VERIFY_MS = 5_000;
 
+    /** A site logs this advice once, and it holds until the site can continue. */
+    static final String FORCE_ALL = "promote --force PARENT";
+
     private static final String CONFLICT = "at the sites of the other with --rewind";
 
     private final LinkWorld world;
@@ -226,7 +229,7 @@ final class Operator {
         } else {
             remedyCopies();
         }
-        if (original.advice.removeIf(line -> line.contains("promote --force PARENT")) && remedyCount > 1) {
+        if (remedyCount > 1 && original.advice.removeIf(line -> line.contains(FORCE_ALL))) {
             original.stop(WriterProgram.class);
             promote(original, true);
         }

@@ -205,6 +205,10 @@ abstract class Program implements Trust, Turns {
         if (!mount.isKilled()) {
             lastWords = line;
             if (!line.contains(" reported: ")) { // that is advice for the peer
+                if (line.equals("this site can continue")) {
+                    host.advice.removeIf(
+                            former -> former.startsWith("this site cannot") && former.contains(Operator.FORCE_ALL));
+                }
                 host.advice.add(line);
                 world.siteAudit.onAdvice(host, line);
             }
