@@ -58,6 +58,7 @@
     <field name="content" id="9" type="ContentKind" description="can change while the stream has no frame"/>
     <field name="messageCount" id="11" type="int64" description="messages in the durable frames, -1 if unknown"/>
     <field name="isOriginal" id="12" type="BooleanType" description="false if the source is a copy"/>
+    <field name="firstNumber" id="16" type="int64" description="of the first message that follows, if the sink must restart; otherwise, or if it is unknown, -1"/>
     <data name="stream" id="10" type="varBytes" description="name of the stream; with NO_STREAM, the names that the sink may read, for its user. Up to 1,024 bytes of UTF-8"/>
     <data name="lineage" id="13" type="varBytes" description="the epochs of the source; empty with NO_STREAM"/>
         <data name="site" id="14" type="varBytes" description="id, first frame and provenance of the source's directory; empty with NO_STREAM"/>

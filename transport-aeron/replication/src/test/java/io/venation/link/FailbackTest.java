@@ -39,6 +39,15 @@ final class FailbackTest extends LinkSites {
         Halves.failOver(folder.resolve(directory));
     }
 
+    private void cloneDirectory(final String from, final String to) throws IOException {
+        Files.createDirectory(folder.resolve(to));
+        try (Stream<Path> files = Files.list(folder.resolve(from))) {
+            for (final Path file : files.toList()) {
+                Files.copy(file, folder.resolve(to).resolve(file.getFileName()));
+            }
+        }
+    }
+
     private void diverge(final int commonCount, final List<String> lost, final List<String> later) throws Exception {
         write("a", texts("common", commonCount));
         replicate("a", copy("", "b"));
@@ -104,12 +113,7 @@ final class FailbackTest extends LinkSites {
     void shouldKeepWhatARestoredOriginalHasWritten(final int commonCount, final int lostCount, final int newCount)
             throws Exception {
         write("a", texts("common", commonCount));
-        Files.createDirectory(folder.resolve("restored"));
-        try (Stream<Path> files = Files.list(folder.resolve("a"))) {
-            for (final Path file : files.toList()) {
-                Files.copy(file, folder.resolve("restored").resolve(file.getFileName()));
-            }
-        }
+        cloneDirectory("a", "restored");
         write("a", texts("lost", lostCount));
         replicate("a", copy("", "b"));
         write("restored", texts("new", newCount));
@@ -147,6 +151,35 @@ final class FailbackTest extends LinkSites {
             assertRefused("they differ before frame 32", source, rewinding("a"));
         }
         assertEquals("lost39", read("a").getLast());
+    }
+
+    /** A consumer of the copy would continue at its old position, and so skip messages of the original. */
+    @ParameterizedTest
+    @CsvSource({"20, true", "0, false"})
+    void shouldRestartOnlyIfTheNumbersDoNotFall(final int clonedCount, final boolean isRefused) throws Exception {
+        LinkTest.create(folder.resolve("a"), SEGMENT_FRAMES, kernels);
+        writeMessage("a", 1);
+        cloneDirectory("a", "clone");
+        for (int i = 0; i < clonedCount; i++) {
+            writeMessage("clone", 1);
+        }
+        replicate("clone", copy("", "c"));
+        for (int i = 0; i < 4; i++) {
+            writeMessage("a", SEGMENT_FRAMES * 12_288);
+        }
+        LinkTest.overtake(folder.resolve("a"), new Retention(1, Long.MAX_VALUE));
+        final Halves.Copy restarting = new Halves.Copy(
+                "", false, new Halves.Copied(folder.resolve("c"), "sink", true, false, Retention.ALL, sinkLog::add));
+        if (isRefused) {
+            try (LinkAgent source = source("a")) {
+                assertRefused("is in a later frame there than here. Nothing was changed", source, restarting);
+            }
+        } else {
+            replicate("a", restarting);
+        }
+        try (JournalControl control = JournalControl.open(folder.resolve("c"))) {
+            assertEquals(isRefused, control.first() == 0);
+        }
     }
 
     @Test

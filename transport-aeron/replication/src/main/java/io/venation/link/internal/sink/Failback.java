@@ -11,7 +11,9 @@ import io.venation.journal.internal.JournalCheck;
 import io.venation.journal.internal.JournalFork;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.StreamEpoch;
+import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.wire.FollowReply;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.Provenance;
@@ -239,12 +241,13 @@ final class Failback {
         return own.end() <= fork && reply.isOriginal() && lane.provenance().end() > fork;
     }
 
-    /** Returns whether a recovery has computed the chain head of this copy from a receipt that was damaged then. A rewind computes it again. */
+    /** Returns whether a recovery has computed the chain head of this journal from a receipt that was damaged then. A rewind computes it again. */
     private boolean hasWrongHead() throws IOException {
         final FrameJournal journal = stream.journal();
         try (JournalReader reader = new JournalReader(stream.directory, journal.control(), kernels)) {
-            return journal.control().isCopy()
-                    && (relation() == Lineage.Relation.SAME || relation() == Lineage.Relation.NEWER)
+            return (relation() == Lineage.Relation.NEWER
+                            || (relation() == Lineage.Relation.SAME
+                                    && journal.control().isCopy()))
                     && !journal.chainHead().equals(reader.chainHead(journal.next()));
         }
     }
@@ -286,7 +289,7 @@ final class Failback {
         return control.generation() > 0 && control.header().segmentOf(fork + 1) > segment && !check.isChained(segment);
     }
 
-    /** Throws if the source skips frames, so that it has not compared those of an epoch that has ended earlier. */
+    /** Throws if the source skips frames, so that it has not compared the histories, but the epochs or the numbers show that they differ. */
     void requireNoFork() throws IOException {
         final JournalControl control = stream.journal().control();
         final long fork = control.state().lineage.fork(lineage, StreamEpoch::sequence);
@@ -298,6 +301,16 @@ final class Failback {
                             "they differ from frame " + fork + " on, which this site no longer has",
                             "To copy the source, choose a new directory")
                     : rewind(fork);
+        }
+        if (reply.firstNumber() >= 0 && control.content() == StreamContent.MESSAGES) {
+            try (MessageSearch search = new MessageSearch(stream.directory, control, kernels)) {
+                if (reply.firstNumber()
+                        < search.endBefore(stream.journal().next()).number()) {
+                    throw refusal(
+                            "message " + reply.firstNumber() + " is in a later frame there than here",
+                            "To copy the source, choose a new directory");
+                }
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.RecordedGaps;
 import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.StreamEpoch;
@@ -196,6 +197,8 @@ final class Comparison implements AutoCloseable {
         final byte[] site = Fields.encode(own::write);
         final byte[] lost = Fields.encode(gaps::write);
         final long messageCount = stream.messageCount();
+        final long firstNumber =
+                !request.isEmpty() && verdict.next() > request.next() ? stream.firstNumber() : PeerStatus.UNKNOWN;
         lane.begin(new FollowReplyEncoder())
                 .result(verdict.result())
                 .segmentFrames(control.header().segmentFrames())
@@ -208,6 +211,7 @@ final class Comparison implements AutoCloseable {
                 .content(LinkProtocol.kind(control.content()))
                 .messageCount(messageCount)
                 .isOriginal(LinkProtocol.flag(!control.isCopy()))
+                .firstNumber(firstNumber)
                 .putStream(streamName, 0, streamName.length)
                 .putLineage(lineage, 0, lineage.length)
                 .putSite(site, 0, site.length)

@@ -241,6 +241,17 @@ public final class SourceStream implements AutoCloseable {
         return messageCount;
     }
 
+    /** Returns the number of the first message that is kept and intact; -1 in a byte stream, or without such a message. */
+    long firstNumber() throws IOException {
+        if (control.content() != StreamContent.MESSAGES) {
+            return PeerStatus.UNKNOWN;
+        }
+        try (MessageSearch search = new MessageSearch(directory, control, env.kernels())) {
+            final MessageSearch.Frame first = search.frameFrom(0);
+            return first == null ? PeerStatus.UNKNOWN : first.firstNumber();
+        }
+    }
+
     /** Describes the journal to other sites. Returns null while its state may not be durable. */
     public Report.Journal describe() throws IOException {
         final SiteState state = control.state();

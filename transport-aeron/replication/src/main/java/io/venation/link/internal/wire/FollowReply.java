@@ -25,7 +25,8 @@ public record FollowReply(
         Digest chainHead,
         long durable,
         long messageCount,
-        boolean isOriginal) {
+        boolean isOriginal,
+        long firstNumber) {
     /** Decodes a reply. The caller has read the name of the stream, which precedes the lineage. */
     public static FollowReply of(final FollowReplyDecoder message) {
         return new FollowReply(
@@ -42,6 +43,7 @@ public record FollowReply(
                 LinkProtocol.digest(message::getChainHead),
                 LinkProtocol.position(message.durable()),
                 Math.max(PeerStatus.UNKNOWN, message.messageCount()),
-                message.isOriginal() == BooleanType.T);
+                message.isOriginal() == BooleanType.T,
+                message.firstNumber());
     }
 }

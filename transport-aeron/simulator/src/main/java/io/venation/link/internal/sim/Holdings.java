@@ -133,16 +133,11 @@ final class Holdings {
         if (saved != null) {
             gaps.add(name.group(1));
             world.siteAudit.onGap(host, saved.end.sequence());
-            if (world.siteAudit.hasTwinMessage(host)) { // a clone can have used more numbers than the original
-                count = 0;
-                rescan();
-            }
         }
     }
 
     /** Also drops the messages that are no longer present. */
     void rescan() {
-
         present.clear();
         scan();
     }

@@ -304,6 +304,16 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldRewindAFormerOriginalThatHasComputedAWrongChainHead() {
+        assertNull(run(660_109_003_702_786L).failure());
+    }
+
+    @Test
+    void shouldForceAPromotionAfterTheSuccessorHasLostItsEpoch() {
+        assertNull(run(660_109_003_704_060L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
