@@ -32,6 +32,8 @@ final class Readiness {
 
     private static final long LAG_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(30);
+    /** A copy that was suspended for so long can have left the in-sync set, so its earlier rounds do not count. */
+    private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** Why a round has failed. An equal value in a later round means that the site has made no progress. */
     private record Obstacle(String text, String stream, long progress) {
@@ -47,6 +49,7 @@ final class Readiness {
 
     private Set<String> names = Set.of();
     private long roundNs;
+    private long updatedNs;
 
     /** Null if the last round had none. */
     private Obstacle obstacle = new Obstacle(STARTING);
@@ -64,6 +67,13 @@ final class Readiness {
 
     /** Returns why the site is not ready, without the name of a stream or a peer; or an empty text. */
     String update(final SiteView site, final long nowNs) {
+        if (nowNs - updatedNs >= PAUSE_NS
+                && problem.isEmpty()
+                && site.streams().values().stream().noneMatch(Readiness::isOriginal)) {
+            problem = BEHIND;
+            hasLastRoundPassed = false;
+        }
+        updatedNs = nowNs;
         final Obstacle lag = findLag(site);
         if (lag != null && nowNs - roundNs < LAG_NS) {
             return problem;

@@ -71,6 +71,18 @@ final class ReadinessTest {
     }
 
     @Test
+    void shouldNotBeReadyAtOnceAfterACopyWasSuspended() {
+        set(copy(5), original(5), copy(5));
+        assertEquals(READY, after(4));
+        nowNs += TimeUnit.SECONDS.toNanos(10);
+        assertEquals(Readiness.BEHIND, after(1));
+        membership = Membership.INCOMPLETE;
+        assertNotReadyFor(5);
+        membership = Membership.COMPLETE;
+        assertEquals(READY, after(2));
+    }
+
+    @Test
     void shouldNotWaitForPeersWithoutAnyStream() {
         assertEquals(READY, after(2));
     }

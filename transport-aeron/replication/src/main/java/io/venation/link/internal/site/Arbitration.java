@@ -278,7 +278,7 @@ final class Arbitration extends Together {
         }
         final boolean runsStreams = isKnown && listed.needTurn(facts(seat, isIdle), nowNs);
         if (runsStreams) {
-            listed.observe(seat, list, !isIdle, nowNs);
+            listed.observe(seat, list, !isIdle, client.problem().isEmpty(), nowNs);
         } else if (!isKnown && seat != null) {
             seat.onStreams(Standing.UNKNOWN);
         }

@@ -1,6 +1,7 @@
 package io.venation.link.internal.site;
 
 import io.venation.journal.internal.Members;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.arbiter.Generations;
 import io.venation.link.internal.arbiter.RecordClient;
@@ -36,7 +37,7 @@ final class GroupSeat extends Seat implements GroupClaim {
     /** Of the last turn; null before the first. */
     private UUID observedEpoch;
 
-    /** When this site has last led as recorded, or has heard a site that does. */
+    /** When this site has last led as recorded or alone, or has heard a site that does. */
     private long servedNs;
 
     GroupSeat(final StreamContext stream, final ArbiterSettings settings, final long nowNs) {
@@ -102,7 +103,7 @@ final class GroupSeat extends Seat implements GroupClaim {
         }
         observedEpoch = epochId();
         isConfirmed = isConfirmed || !leads() || isRecorded() || isFollowedBySet();
-        final long silentNs = isRecorded() || (succeeds() && !streams.entitles(this))
+        final long silentNs = isRecorded() || Watermark.isAlone(state()) || (succeeds() && !streams.entitles(this))
                 ? 0
                 : row == null ? Long.MAX_VALUE : originalSilentNs(row.epochId(), watch::silentNs, nowNs);
         if (silentNs < nowNs - servedNs) {
@@ -166,7 +167,10 @@ final class GroupSeat extends Seat implements GroupClaim {
 
     /** Returns whether a peer has seen a later row than this site. */
     boolean lacksRowOfPeer() {
-        return Generations.isOfRow(heardGeneration) && !Generations.admits(heardGeneration, generation());
+        return Generations.isOfRow(heardGeneration)
+                && !Generations.admits(heardGeneration, generation())
+                && !(row != null
+                        && Generations.admits(heardGeneration, row.generation())); // a dead disk stores no generation
     }
 
     /** Returns for how long the list has had no working original, as far as this site can tell. */

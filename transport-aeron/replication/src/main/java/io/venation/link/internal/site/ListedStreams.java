@@ -113,8 +113,19 @@ final class ListedStreams {
         restingFacts = null;
     }
 
-    /** Begins a turn. While this site appends to the list, that can say more than it has read. */
-    void observe(final GroupSeat seat, final StreamList entries, final boolean isAppending, final long nowNs) {
+    /**
+     * Begins a turn. While this site appends to the list, that can say more than it has read. While the arbiter is down, the streams admit no
+     * directory, so that time does not count against a site.
+     */
+    void observe(
+            final GroupSeat seat,
+            final StreamList entries,
+            final boolean isAppending,
+            final boolean hasArbiter,
+            final long nowNs) {
+        if (!hasArbiter) {
+            waits.clear();
+        }
         group = seat;
         list = entries;
         final Map<String, Listing> listings = group == null ? Map.of() : list.listings();

@@ -54,10 +54,11 @@ public final class OneDisk {
 
     /** Returns the warning for an original that is alone. */
     public static String warning(final SiteState state) {
-        return StreamStatus.ALONE_WARNING
-                + (hasMinimum(state)
-                        ? ", or as soon as the arbiter has recorded this site. Then --min-in-sync counts again"
-                        : "");
+        return state.members == null
+                ? StreamStatus.ALONE_WARNING
+                : "this original is alone, so in-sync, like Kafka's acks=all, means only durable here."
+                        + " That ends when the arbiter has recorded this site again, or each site of the in-sync set has caught up"
+                        + (hasMinimum(state) ? ". Then --min-in-sync counts again" : "");
     }
 
     private static boolean hasMinimum(final SiteState state) {

@@ -44,6 +44,13 @@ public final class OrderWait implements AutoCloseable {
         this(directory, patienceNs -> new Request.Allow(order, patienceNs), caller);
         if (order == Order.CREATE) {
             prepare();
+        } else if (!JournalSearch.isJournal(directory)
+                && Files.isDirectory(directory)
+                && !JournalSearch.allIn(directory).isEmpty()) {
+            throw new StoreException(
+                    directory,
+                    "contains streams, and this command takes one of them. To see them: venation link list "
+                            + directory);
         } else {
             SiteCall.requireJournal(directory);
         }

@@ -219,7 +219,29 @@ class Together implements Ownership {
         }
         completeDrill(own);
         gather(isOwner(), nowNs);
+        if (isOwner()) {
+            streams.all().stream()
+                    .filter(this::lacksOriginal)
+                    .forEach(stream -> stream.logOnce(
+                            "this site leads the streams, but neither it nor a peer is the original of this one, so"
+                                    + " /original answers 503. If no other site is, run: venation link promote --force "
+                                    + stream.directory));
+        }
         return 0;
+    }
+
+    /** A site that is restored from a backup gets its later streams back as copies. */
+    private boolean lacksOriginal(final SiteStream stream) {
+        return stream.isOpen()
+                && stream.served.control.isCopy()
+                && !stream.isBeingPromoted()
+                && !isDeleted(stream.streamId())
+                && site.links.stream()
+                        .map(stream::reportOf)
+                        .allMatch(report -> report != null
+                                && report.journal() != null
+                                && report.journal().isCopy()
+                                && report.journal().grant() == null);
     }
 
     /** Applies the new entries of an open list. */

@@ -1,9 +1,12 @@
 package io.venation.link.internal.source;
 
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -42,10 +45,15 @@ final class AloneWatch {
         return false;
     }
 
+    /** With an arbiter, the writers then wait for the recorded set. So that must be able to acknowledge. */
     private boolean hasCaughtUp(final JournalControl control) {
-        return control.peers().stream()
-                        .filter(site -> heard.contains(site.name()) && site.confirmed() >= end)
-                        .count()
-                >= Math.max(1, control.state().requiredSites);
+        final SiteState state = control.state();
+        final List<Long> current = control.peers().stream()
+                .filter(site -> heard.contains(site.name()) && site.confirmed() >= end)
+                .map(PeerStatus::directoryTag)
+                .toList();
+        return current.size() >= Math.max(1, state.requiredSites)
+                && (state.members == null
+                        || (state.members.isComplete() && current.containsAll(state.members.awaited())));
     }
 }

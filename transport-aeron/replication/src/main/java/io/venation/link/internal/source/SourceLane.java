@@ -44,6 +44,8 @@ final class SourceLane extends Lane {
 
     /** From {@link State#COMPARING} on. */
     private Comparison comparison;
+    /** Null before the request of the sink. */
+    private Path directory;
 
     /** From {@link State#STREAMING} on. */
     private Feed feed;
@@ -69,7 +71,7 @@ final class SourceLane extends Lane {
 
     @Override
     public Path directory() {
-        return comparison == null ? null : comparison.stream.directory;
+        return directory;
     }
 
     @Override
@@ -116,6 +118,7 @@ final class SourceLane extends Lane {
             decline();
             return;
         }
+        directory = stream.directory;
         stream.requireInPlace();
         comparison = new Comparison(this, source.env, stream, name, request);
         state = State.COMPARING;

@@ -78,6 +78,7 @@ final class TogetherTest {
                 assertContains("this site is a copy", at("b/stocks").error("create"));
                 assertFalse(Files.exists(folder.resolve("b/stocks")));
                 assertContains("venation link list", at("a").error("status"));
+                assertContains("contains streams", at("a").error("rewind"));
                 assertContains("is the list", at("a/.streams").error("delete --yes"));
 
                 at("b/orders").out("promote");
@@ -96,6 +97,24 @@ final class TogetherTest {
                 at("b/orders").out("delete --yes");
                 a.waitFor(() -> !Files.exists(folder.resolve("a/orders")));
                 assertFalse(Files.exists(folder.resolve("b/orders")));
+            }
+        }
+    }
+
+    @Test
+    void shouldNameAStreamThatTheOriginalHasLostAndGotBack() throws Exception {
+        try (Forked b = start("b")) {
+            try (Forked a = start("a")) {
+                a.waitFor(() -> a.err().contains("until interrupted") && b.err().contains("until interrupted"));
+                at("a/orders").out("create");
+                at("a/orders").write(SAFE, "one");
+            }
+            Files.move(folder.resolve("a/orders"), folder.resolve("lost"));
+            try (Forked a = start("a")) {
+                a.waitFor(() -> a.err().contains("venation link promote --force " + folder.resolve("a/orders")));
+                at("a/orders").out("promote --force");
+                at("a/orders").write(SAFE, "two");
+                assertEquals("one\ntwo\n", at("b/orders").out("read"));
             }
         }
     }
