@@ -178,9 +178,9 @@ public final class SinkStream implements AutoCloseable {
     boolean offer(final FrameVerifier verifier, final long address, final int count, final boolean mayDefer) {
         pipeline.requireNoFailure();
         final boolean prefersWorkers = mayDefer && (count >= env.handOverCount() || disks.areSeveral());
-        // A change of the role stays in this thread.
+        // A change of the role stays in this thread, and so does the check of frames that replace lost ones.
         if (!pipeline.isEmpty()
-                || (prefersWorkers && !heals && journal.control().isCopy())) {
+                || (prefersWorkers && !heals && journal.control().isCopy() && missingCount() <= 0)) {
             return pipeline.handOver(address, count);
         }
         final long first = journal.next();
@@ -194,9 +194,8 @@ public final class SinkStream implements AutoCloseable {
 
     /** Appends verified frames in this thread. */
     void append(final long address, final int count) {
-        if (heals) {
-            requireLostFrames(address, count);
-        } else {
+        requireLostFrames(address, count);
+        if (!heals) {
             journal.becomeCopy();
         }
         pipeline.append(address, count);
@@ -216,11 +215,15 @@ public final class SinkStream implements AutoCloseable {
         }
     }
 
-    /** A clone of this original has the same epoch, but other frames. Only the chain head at the recorded end shows that. */
+    private long missingCount() {
+        return journal.control().state().end.sequence() - journal.next();
+    }
+
+    /** A clone of the original has the same epoch, but other frames. Only the chain head at the recorded end shows that. */
     private void requireLostFrames(final long address, final int count) {
-        final ChainPosition end = journal.control().state().end;
-        final long missing = end.sequence() - journal.next();
+        final long missing = missingCount();
         if (missing > 0 && missing <= count) {
+            final ChainPosition end = journal.control().state().end;
             final JournalChain chain = new JournalChain(env.kernels(), journal.control()::state);
             chain.reset(journal.next(), journal.chainHead());
             chain.append(address + SealedFrameLayout.RECEIPT_OFFSET, SealedFrameLayout.STRIDE, (int) missing);

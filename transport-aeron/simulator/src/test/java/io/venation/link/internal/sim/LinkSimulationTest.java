@@ -314,6 +314,11 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldNotReplaceTheLostFramesOfACloneByThoseOfTheOriginal() {
+        assertNull(run(660_109_004_102_860L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
