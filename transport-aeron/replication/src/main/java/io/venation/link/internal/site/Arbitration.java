@@ -114,6 +114,16 @@ final class Arbitration extends Together {
         return seat() != null && seat().isRecorded() && list.isRead();
     }
 
+    /** The new original could acknowledge nothing until it is recorded. */
+    @Override
+    public Optional<String> obstacleToSwitchover() {
+        return client.problem().isEmpty()
+                ? Optional.empty()
+                : Optional.of("this site cannot use the arbiter (" + PrintableText.of(client.problem())
+                        + "), so it could acknowledge nothing as the original."
+                        + " Repair the arbiter first. If the original is lost too, add --force --alone");
+    }
+
     @Override
     public Optional<Reply> promoteList(final boolean byForce) {
         isForced |= byForce;

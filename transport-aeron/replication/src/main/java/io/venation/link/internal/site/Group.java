@@ -29,6 +29,11 @@ interface Group {
         return false;
     }
 
+    /** Returns why the streams should not begin to move here in a switchover. */
+    default Optional<String> obstacleToSwitchover() {
+        return Optional.empty();
+    }
+
     /** Begins to move that list to this site, which a promotion of another stream does first. Returns nothing without one. */
     default Optional<Reply> promoteList(final boolean isForced) {
         return Optional.empty();

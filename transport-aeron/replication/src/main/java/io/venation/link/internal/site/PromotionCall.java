@@ -65,6 +65,13 @@ final class PromotionCall implements AutoCloseable {
                 && (Losses.needsEpoch(stream.directory, control, kernels)
                         || !namedEpoch.map(control.state().lineage::contains).orElse(true));
         missing = control.state().members == null ? "" : Losses.describe(stream.directory, control, kernels, List.of());
+        // After a stored request, the original can have handed over, so the switchover must continue.
+        if (stream.isList() && !request.isForced() && control.isCopy() && control.state().request == null) {
+            stream.site
+                    .group
+                    .obstacleToSwitchover()
+                    .ifPresent(reason -> end(new Answer.Refused("is not promoted: " + reason)));
+        }
         if (request.isAlone()) {
             OneDisk.refusal(control.state()).ifPresent(reason -> end(new Answer.Refused(reason)));
         }

@@ -271,9 +271,11 @@ final class StreamSeat extends Seat {
         if (watch == null) {
             return 0;
         }
-        final Long directory = joining.containsKey(site) && !group.others().contains(site)
-                ? Long.valueOf(joining.get(site).directory())
-                : listing.directories().get(site);
+        // The former directory of a site outside the set does not count, because it would keep the new one from
+        // joining.
+        final Long directory = group.others().contains(site)
+                ? listing.directories().get(site)
+                : joining.containsKey(site) ? Long.valueOf(joining.get(site).directory()) : null;
         if (directory == null || !members().awaited().contains(directory) || !watch.isAwaited(directory)) {
             return 0;
         }

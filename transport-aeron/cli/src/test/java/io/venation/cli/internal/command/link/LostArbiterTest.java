@@ -60,17 +60,21 @@ final class LostArbiterTest {
         return state.members.size() == size && !Watermark.isAlone(state);
     }
 
+    private void createStream(final Forked a, final Forked b, final Forked c) throws Exception {
+        for (final Forked site : List.of(a, b, c)) {
+            site.waitFor(() -> site.err().contains("until interrupted"));
+        }
+        at("a/orders").out("create");
+        a.waitFor(() -> hasSet("a", 3));
+    }
+
     @Test
     void shouldKeepAcknowledgingAfterACreationAndAfterAForcedPromotion() throws Exception {
         try (Etcd etcd = new Etcd(folder.resolve("etcd"), false);
                 Forked a = start("a", etcd);
                 Forked b = start("b", etcd);
                 Forked c = start("c", etcd)) {
-            for (final Forked site : List.of(a, b, c)) {
-                site.waitFor(() -> site.err().contains("until interrupted"));
-            }
-            at("a/orders").out("create");
-            a.waitFor(() -> hasSet("a", 3));
+            createStream(a, b, c);
             etcd.stop();
             a.waitFor(() -> a.err().contains("the arbiter cannot be used"));
             assertContains("is not created yet", at("a/prices").error("create"));
@@ -91,6 +95,32 @@ final class LostArbiterTest {
             at("b/orders").write(SAFE, "four");
             assertFalse(c.err().contains("took the stream over"), c.err());
             c.waitFor(() -> at("c/orders").out("read").equals("one\ntwo\nthree\nfour\n"));
+        }
+    }
+
+    @Test
+    void shouldRefuseASwitchoverAndLaterAdmitANewDirectory() throws Exception {
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false);
+                Forked a = start("a", etcd);
+                Forked b = start("b", etcd)) {
+            try (Forked c = start("c", etcd)) {
+                createStream(a, b, c);
+                etcd.stop();
+                b.waitFor(() -> b.err().contains("the arbiter cannot be used"));
+                assertContains("cannot use the arbiter", at("b").error("promote"));
+                at("a/orders").write(SAFE, "one");
+                c.process().destroyForcibly().waitFor();
+            }
+            Files.move(folder.resolve("c/orders"), folder.resolve("lost"));
+            at("a/orders").write("write --lines --acknowledge durable", "two");
+            try (Forked c = start("c", etcd)) {
+                c.waitFor(() -> c.err().contains("orders: this site is a copy"));
+                etcd.start();
+                at("a/orders").write(SAFE, "three");
+                c.waitFor(() -> state("c/orders").members != null
+                        && state("c/orders").members.health().isMember());
+                c.waitFor(() -> at("c/orders").out("read").equals("one\ntwo\nthree\n"));
+            }
         }
     }
 }
