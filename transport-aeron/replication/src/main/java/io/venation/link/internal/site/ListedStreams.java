@@ -174,6 +174,14 @@ final class ListedStreams {
         return !any(Seat::leads) && any(seat -> !seat.isBlank() && !list.hasDeletion(seat.streamId()));
     }
 
+    /** A stream keeps the set of an earlier record until it is listed. A new member would not have to copy it. */
+    private boolean acknowledgesUnlisted(final StreamSeat seat) {
+        return seat.leads()
+                && seat.ownMembers().size() > 0
+                && seat.listing() == null
+                && !list.hasDeletion(seat.streamId());
+    }
+
     private Standing standing(
             final boolean leadsAll, final List<Long> sites, final boolean isAppending, final long nowNs) {
         final Standing standing = new Standing(
@@ -208,7 +216,8 @@ final class ListedStreams {
             if (count == 0
                     && held.size() == list.listings().size()
                     && !isAppending
-                    && group.joining().contains(other)) {
+                    && group.joining().contains(other)
+                    && !any(this::acknowledgesUnlisted)) {
                 standing.ready().add(other);
             }
         }

@@ -319,6 +319,11 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldAdmitNoMemberWhileAnUnlistedStreamAcknowledges() {
+        assertNull(run(660_109_004_301_826L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
