@@ -47,21 +47,26 @@ final class CloseRace {
             }
             System.gc(); // a store keeps its frames mapped for another thread until it is unreachable
             leftovers.assertNone();
-            keptLengths.put(subject, keptLength(subject, Files.createTempDirectory(folder, "memory"), leftovers));
+            keptLengths.put(subject, keptLength(subject, folder, leftovers, 1));
         }
         keptLengths.values().removeIf(length -> length <= DIRECT_LIMIT);
         assertEquals(Map.of(), keptLengths, "direct memory after the close");
     }
 
-    private static long keptLength(final Subject subject, final Path folder, final Leftovers leftovers)
+    /** A pool of the process grows once if more threads use it at the same time than before. A leak also shows in the repetition. */
+    private static long keptLength(
+            final Subject subject, final Path folder, final Leftovers leftovers, final int repetitions)
             throws Exception {
         final long before = directLength();
-        final Scene scene = subject.open(folder);
+        final Scene scene = subject.open(Files.createTempDirectory(folder, "memory"));
         scene.closeSubject();
         scene.closeOwners();
         leftovers.assertNone();
         try {
-            return directLength() - before - scene.foreignLength();
+            final long length = directLength() - before - scene.foreignLength();
+            return length > DIRECT_LIMIT && repetitions > 0
+                    ? keptLength(subject, folder, leftovers, repetitions - 1)
+                    : length;
         } finally {
             Reference.reachabilityFence(scene);
         }
