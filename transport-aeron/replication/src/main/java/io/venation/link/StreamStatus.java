@@ -61,9 +61,8 @@ public record StreamStatus(
         long unreadDeleted,
         List<Peer> sites,
         List<String> warnings) {
-    /** The warning after {@code link promote --alone}. */
-    public static final String ALONE_WARNING =
-            "this original is alone, so in-sync, like Kafka's acks=all, means only durable here. That ends when another site has caught up";
+    /** The warning after {@code link promote --alone}, at a site without an arbiter. */
+    public static final String ALONE_WARNING = OneDisk.WARNING;
 
     /** A journal takes its space in steps of up to this length. */
     private static final long FULL_BYTES = 256 * 1024;

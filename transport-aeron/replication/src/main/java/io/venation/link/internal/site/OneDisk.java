@@ -4,7 +4,6 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
-import io.venation.link.StreamStatus;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +11,12 @@ import java.util.Optional;
 
 /** Tells the operator how an original can continue without its peers. With an arbiter that works, {@code --min-in-sync} decides that. */
 public final class OneDisk {
+    private static final String ALONE =
+            "this original is alone, so in-sync, like Kafka's acks=all, means only durable here.";
+
+    /** The warning for an original that is alone, and has no arbiter. */
+    public static final String WARNING = ALONE + " That ends when another site has caught up";
+
     private static final String RESTART = "To continue on one disk, start the original with --min-in-sync 1";
 
     private OneDisk() {}
@@ -55,8 +60,8 @@ public final class OneDisk {
     /** Returns the warning for an original that is alone. */
     public static String warning(final SiteState state) {
         return state.members == null
-                ? StreamStatus.ALONE_WARNING
-                : "this original is alone, so in-sync, like Kafka's acks=all, means only durable here."
+                ? WARNING
+                : ALONE
                         + " That ends when the arbiter has recorded this site again, or each site of the in-sync set has caught up"
                         + (hasMinimum(state) ? ". Then --min-in-sync counts again" : "");
     }
