@@ -362,7 +362,7 @@ public final class Log {
 
     /**
      * Lets this original acknowledge each message that is on its own disk, until another site has caught up. Meanwhile, the loss of this
-     * site loses such messages.
+     * site loses such messages. With an arbiter, this lasts until the in-sync set can acknowledge again.
      *
      * @throws IllegalStateException if the {@link Site.Builder} has set a number of other sites. It never becomes weaker.
      * @throws IOException          if this site is not the original, a working arbiter requires more sites, or the disk fails.

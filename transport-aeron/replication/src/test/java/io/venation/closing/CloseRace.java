@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
+import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -47,35 +49,49 @@ final class CloseRace {
             }
             System.gc(); // a store keeps its frames mapped for another thread until it is unreachable
             leftovers.assertNone();
-            keptLengths.put(subject, keptLength(subject, folder, leftovers, 1));
+            keptLengths.put(subject, keptLength(subject, Files.createTempDirectory(folder, "memory"), leftovers));
         }
         keptLengths.values().removeIf(length -> length <= DIRECT_LIMIT);
         assertEquals(Map.of(), keptLengths, "direct memory after the close");
     }
 
-    /** A pool of the process grows once if more threads use it at the same time than before. A leak also shows in the repetition. */
-    private static long keptLength(
-            final Subject subject, final Path folder, final Leftovers leftovers, final int repetitions)
+    private static long keptLength(final Subject subject, final Path folder, final Leftovers leftovers)
             throws Exception {
         final long before = directLength();
-        final Scene scene = subject.open(Files.createTempDirectory(folder, "memory"));
+        final Scene scene = subject.open(folder);
         scene.closeSubject();
         scene.closeOwners();
         leftovers.assertNone();
         try {
-            final long length = directLength() - before - scene.foreignLength();
-            return length > DIRECT_LIMIT && repetitions > 0
-                    ? keptLength(subject, folder, leftovers, repetitions - 1)
-                    : length;
+            return directLength() - before - scene.foreignLength();
         } finally {
             Reference.reachabilityFence(scene);
         }
     }
 
-    private static long directLength() {
+    /** Leaves out the idle buffers of the pool that all journals share. It grows whenever more threads use it at once than before. */
+    private static long directLength() throws ReflectiveOperationException {
         return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
-                .filter(pool -> pool.getName().equals("direct"))
-                .mapToLong(BufferPoolMXBean::getTotalCapacity)
-                .sum();
+                        .filter(pool -> pool.getName().equals("direct"))
+                        .mapToLong(BufferPoolMXBean::getTotalCapacity)
+                        .sum()
+                - pooledLength();
+    }
+
+    private static long pooledLength() throws ReflectiveOperationException {
+        final Class<?> scratch = Class.forName("io.venation.journal.internal.Scratch");
+        long length = 0;
+        for (final Object idle : (Iterable<?>) read(scratch, "FREE", null)) {
+            length += ((ByteBuffer) read(scratch, "data", idle)).capacity();
+            length += ((ByteBuffer) read(scratch, "entries", idle)).capacity();
+        }
+        return length;
+    }
+
+    private static Object read(final Class<?> type, final String name, final Object owner)
+            throws ReflectiveOperationException {
+        final Field field = type.getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
     }
 }

@@ -57,7 +57,7 @@ public final class LinkPromoteCommand extends StorageCommand {
             names = "--alone",
             description =
                     "With --force: let in-sync and Kafka's acks=all mean durable at this site, until another site has caught up. An original"
-                            + " that has lost its peer can do that too. With an arbiter, it is for the time in which that is down, and lasts until the set can acknowledge again.")
+                            + " that has lost its peer can do that too. With an arbiter, use it while the arbiter is down. It then lasts until the in-sync set can acknowledge again.")
     private boolean isAlone;
 
     @Option(
