@@ -43,6 +43,13 @@ public final class Machine {
             return all <= 0 ? 0 : Math.max(0, (now[0] - start[0] - (ownNs() - ownNs) / NS_PER_TICK) / all);
         }
 
+        /** Returns the part that the hypervisor alone has taken; 0 if unknown. */
+        double stolen() {
+            final long[] now = ticks();
+            final double all = now[1] - start[1];
+            return all <= 0 ? 0 : (now[2] - start[2]) / all;
+        }
+
         private static long ownNs() {
             return ProcessHandle.current()
                     .info()
@@ -51,7 +58,7 @@ public final class Machine {
                     .toNanos();
         }
 
-        /** Returns the ticks of processes and of the hypervisor, and all ticks. */
+        /** Returns the ticks of processes and of the hypervisor, all ticks, and those of the hypervisor alone. */
         private static long[] ticks() {
             try (BufferedReader stat = Files.newBufferedReader(Path.of("/proc/stat"))) {
                 // user, nice, system, idle, iowait, irq, softirq, steal
@@ -62,10 +69,11 @@ public final class Machine {
                         .toArray();
                 return new long[] {
                     ticks[0] + ticks[1] + ticks[2] + ticks[7],
-                    LongStream.of(ticks).sum()
+                    LongStream.of(ticks).sum(),
+                    ticks[7]
                 };
             } catch (final IOException e) { // the file exists on Linux only
-                return new long[2];
+                return new long[3];
             }
         }
     }

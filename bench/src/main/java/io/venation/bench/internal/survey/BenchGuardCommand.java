@@ -5,6 +5,7 @@ import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Check;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.Spread;
+import io.venation.bench.internal.measure.StolenTime;
 import io.venation.cli.internal.process.Console;
 import io.venation.cli.internal.process.Interruption;
 import io.venation.cli.internal.process.VenationCommand;
@@ -38,7 +39,8 @@ import picocli.CommandLine.Spec;
             "",
             "There are three rounds. A ratio of speeds fails if it is more than 40 %% below its baseline in every round. "
                     + "The ratio for the processor time of an encrypted stream fails if its median is more than 30 %% "
-                    + "below. A longer measurement must confirm each failure. Both sides of a ratio are measured in the "
+                    + "below. A longer measurement must confirm each failure, while the hypervisor takes at most 10 %% of the "
+                    + "processor time. After three attempts, the ratio is not judged. Both sides of a ratio are measured in the "
                     + "same run, so the command works on any processor. Known processors have stricter baselines."
         })
 public final class BenchGuardCommand implements VenationCommand {
@@ -83,7 +85,9 @@ public final class BenchGuardCommand implements VenationCommand {
         } else if (update) {
             printBaseline(isa);
         } else {
-            check(HostFacts.probe().cpu(), isa);
+            try (StolenTime stolen = new StolenTime()) {
+                check(HostFacts.probe().cpu(), isa, stolen);
+            }
         }
         return 0;
     }
@@ -156,7 +160,7 @@ public final class BenchGuardCommand implements VenationCommand {
         return parts;
     }
 
-    private void check(final String processor, final String isa)
+    private void check(final String processor, final String isa, final StolenTime stolen)
             throws IOException, InterruptedException, ExecutionException {
         final Guard guard = new Guard(processor, isa);
         final BenchOutput output = new BenchOutput(spec, json);
@@ -180,11 +184,16 @@ public final class BenchGuardCommand implements VenationCommand {
         for (int i = 0; i < parts.size(); i++) {
             for (final Guard.Verdict verdict : slowSeal || slowStream
                     ? guard.checkDoubled(doubled.get(i), parts.get(i))
-                    : guard.check(parts.get(i))) {
+                    : guard.check(parts.get(i), stolen::takePeak)) {
                 print(output, verdict);
-                if (!verdict.isOk() && verdict.isCost()) {
+                if (verdict.isInDoubt()) {
+                    Console.of(spec)
+                            .error("guard: cannot judge \"" + verdict.name() + "\", because the hypervisor has taken "
+                                    + Math.round(100 * verdict.stolen())
+                                    + " % of the processor time. Run the command again on an idle host");
+                } else if (verdict.fails() && verdict.isCost()) {
                     failures.add("the median is more than 30 % below the baseline: " + verdict.name());
-                } else if (!verdict.isOk()) {
+                } else if (verdict.fails()) {
                     speeds.add(verdict.name());
                 }
             }
@@ -211,6 +220,6 @@ public final class BenchGuardCommand implements VenationCommand {
                 values[0],
                 values[1],
                 values[2],
-                verdict.isOk() ? "ok" : "FAILS");
+                verdict.isOk() ? "ok" : verdict.isInDoubt() ? "not judged" : "FAILS");
     }
 }

@@ -10,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 import tools.jackson.core.JacksonException;
 import tools.jackson.jr.ob.JSON;
 
@@ -30,6 +32,11 @@ final class Guard {
     /** Is about the square root of one half: equally far from the baseline and from a doubled cost. */
     private static final double COST_SHARE = 0.7;
 
+    /** If the hypervisor takes more of the processor time, a thread that wakes up often waits for milliseconds. */
+    private static final double STOLEN_LIMIT = 0.1;
+
+    private static final int CONFIRMATIONS = 3;
+
     /** Measures some ratios together. */
     @FunctionalInterface
     interface Part {
@@ -41,11 +48,15 @@ final class Guard {
         Map<String, double[]> measure(boolean isLong) throws IOException, InterruptedException, ExecutionException;
     }
 
-    /** Contains the result for one ratio. */
+    /**
+     * Contains the result for one ratio.
+     *
+     * @param stolen the highest share of the processor time that the hypervisor has taken in a confirming measurement.
+     */
     @SuppressWarnings("ArrayRecordComponent") // verdicts are not compared
-    record Verdict(String name, double baseline, double[] values) {
+    record Verdict(String name, double baseline, double[] values, double stolen) {
         Verdict withBaselineOfAtLeast(final double ratio) {
-            return new Verdict(name, Math.max(baseline, ratio), values);
+            return new Verdict(name, Math.max(baseline, ratio), values, stolen);
         }
 
         boolean isCost() {
@@ -62,6 +73,15 @@ final class Guard {
                             ? Spread.of(values).median()
                             : Arrays.stream(values).max().orElseThrow())
                     >= limit();
+        }
+
+        /** Returns whether the ratio is too low, and a busy hypervisor can be the cause. */
+        boolean isInDoubt() {
+            return !isOk() && stolen > STOLEN_LIMIT;
+        }
+
+        boolean fails() {
+            return !isOk() && !isInDoubt();
         }
     }
 
@@ -125,17 +145,34 @@ final class Guard {
         return own.containsKey(name);
     }
 
-    /** Measures a part. If a ratio fails, a second and longer measurement decides. */
-    List<Verdict> check(final Part part) throws IOException, InterruptedException, ExecutionException {
-        final List<Verdict> verdicts = judge(part.measure(false));
-        if (verdicts.stream().allMatch(Verdict::isOk)) {
-            return verdicts;
+    /**
+     * Measures a part. If a ratio is too low, a longer measurement decides. It is repeated twice at most while the hypervisor disturbs it.
+     *
+     * @param stolen returns the highest share of the processor time that the hypervisor has taken since the last call.
+     */
+    List<Verdict> check(final Part part, final DoubleSupplier stolen)
+            throws IOException, InterruptedException, ExecutionException {
+        List<Verdict> verdicts = judge(part.measure(false));
+        Predicate<Verdict> isOpen = verdict -> !verdict.isOk();
+        for (int i = 0; i < CONFIRMATIONS && verdicts.stream().anyMatch(isOpen); i++) {
+            verdicts = confirm(verdicts, isOpen, part, stolen);
+            isOpen = Verdict::isInDoubt;
         }
-        final Map<String, double[]> repeated = part.measure(true);
+        return verdicts;
+    }
+
+    /** Replaces the open verdicts. The part can omit a ratio that it has had before, which then has no verdict. */
+    private static List<Verdict> confirm(
+            final List<Verdict> verdicts, final Predicate<Verdict> isOpen, final Part part, final DoubleSupplier stolen)
+            throws IOException, InterruptedException, ExecutionException {
+        stolen.getAsDouble(); // forgets the time before
+        final Map<String, double[]> ratios = part.measure(true);
+        final double share = stolen.getAsDouble();
         return verdicts.stream()
-                .map(first -> first.isOk() || !repeated.containsKey(first.name)
-                        ? first
-                        : new Verdict(first.name, first.baseline, repeated.get(first.name)))
+                .filter(verdict -> !isOpen.test(verdict) || ratios.containsKey(verdict.name))
+                .map(verdict -> isOpen.test(verdict)
+                        ? new Verdict(verdict.name, verdict.baseline, ratios.get(verdict.name), share)
+                        : verdict)
                 .toList();
     }
 
@@ -163,7 +200,7 @@ final class Guard {
         final List<Verdict> verdicts = new ArrayList<>();
         ratios.forEach((name, values) -> {
             if (own.getOrDefault(name, general.get(name)) instanceof final Number baseline) {
-                verdicts.add(new Verdict(name, baseline.doubleValue(), values));
+                verdicts.add(new Verdict(name, baseline.doubleValue(), values, 0));
             }
         });
         return verdicts;

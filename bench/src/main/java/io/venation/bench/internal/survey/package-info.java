@@ -36,6 +36,10 @@
  * yields loses whole time slices to other programs, so a round counts the best of its turns of 50 ms. The round trip fails if it is 1.7
  * times Aeron's in each round. A driver that sleeps for 0.2 ms before it sends takes at least twice as long as Aeron.
  *
+ * <p>A busy hypervisor does not slow both sides of a ratio alike. If it takes the processors away in bursts, the floor of a commit still
+ * fits between two of them, but the link's commit does not, and takes 20 times as long. So a failure counts only if the steal time of
+ * {@code /proc/stat} stays below 10 % in each period of 3 s.
+ *
  * <p>{@code guard.json} has three kinds of sections. {@code any} has cautious estimates for all processors. The section
  * of an instruction set, such as {@code avx512/512}, holds on the processors in its list {@code processors}, by the
  * {@code model name} of {@code /proc/cpuinfo}; {@code --update} prints its ratios. The section of one processor and its

@@ -29,7 +29,7 @@ final class NewProcessorTest {
     }
 
     private static boolean passes(final Guard guard, final String name, final double ratio) throws Exception {
-        return guard.check(part(name, ratio)).getFirst().isOk();
+        return guard.check(part(name, ratio), () -> 0).getFirst().isOk();
     }
 
     @ParameterizedTest
@@ -50,7 +50,7 @@ final class NewProcessorTest {
     @Test
     void shouldNotExpectPortableKernelsToBeatScalarOnes() throws Exception {
         final Guard guard = new Guard(NEW, "portable/128");
-        assertEquals(List.of(), guard.check(part(BLAKE3, 0.5)));
+        assertEquals(List.of(), guard.check(part(BLAKE3, 0.5), () -> 0));
         assertFalse(passes(guard, SEAL, 0.5));
     }
 
