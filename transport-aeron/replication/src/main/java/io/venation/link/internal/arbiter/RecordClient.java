@@ -49,6 +49,7 @@ public final class RecordClient {
 
     private long sentNs;
     private long writtenNs;
+    private long confirmedNs;
     private long workedNs;
     private long changedNs;
     private long answeredNs;
@@ -60,6 +61,7 @@ public final class RecordClient {
         workedNs = clock.nanoTime();
         sentNs = workedNs - TimeUnit.DAYS.toNanos(1);
         writtenNs = sentNs;
+        confirmedNs = sentNs;
     }
 
     /** Changes the record, and tries again if another site comes first. Returns the new record. Any thread. */
@@ -131,6 +133,11 @@ public final class RecordClient {
         return clock.nanoTime() - writtenNs;
     }
 
+    /** Returns the time since the last request to write that was confirmed. No other site has seen the record unchanged for longer. */
+    public long confirmedNs() {
+        return clock.nanoTime() - confirmedNs;
+    }
+
     public void read() {
         send(null, arbiter.read());
     }
@@ -186,6 +193,10 @@ public final class RecordClient {
             problem = "";
             hasFailedWrite = false;
         }
-        return Arrays.equals(present, proposed) ? Answer.CONFIRMED : Answer.READ;
+        if (!Arrays.equals(present, proposed)) {
+            return Answer.READ;
+        }
+        confirmedNs = sentNs;
+        return Answer.CONFIRMED;
     }
 }

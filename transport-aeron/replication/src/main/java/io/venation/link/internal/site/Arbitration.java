@@ -176,6 +176,20 @@ final class Arbitration extends Together {
                 : isOwner() && !list.listings().containsKey(name);
     }
 
+    /** A member takes over after a silence, and could then create a stream with the same name. */
+    @Override
+    public Optional<String> obstacleToCreation() {
+        if (!isOwner() || client.confirmedNs() < settings.silenceNs()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                fault.isEmpty() || !problem.isEmpty()
+                        ? "this site cannot use the arbiter ("
+                                + PrintableText.of(client.problem().isEmpty() ? RecordClient.SILENT : client.problem())
+                                + ")"
+                        : "this site " + fault);
+    }
+
     @Override
     public boolean isNew(final String name) {
         return isList(name)

@@ -64,6 +64,11 @@ interface Group {
         return true;
     }
 
+    /** Returns why this owner must not create a stream now. */
+    default Optional<String> obstacleToCreation() {
+        return Optional.empty();
+    }
+
     /** Returns whether no site can have a stream, so that its creation need not wait for a silent peer. */
     default boolean isNew(final String name) {
         return false;

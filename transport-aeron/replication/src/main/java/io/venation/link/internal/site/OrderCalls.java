@@ -149,7 +149,13 @@ final class OrderCalls implements AutoCloseable {
             case CREATE ->
                 stream.isOpen()
                         ? "is not created yet, because the arbiter or a site that --min-in-sync requires has not confirmed it. A late confirmation can still create the stream"
-                        : "is not created, because a peer has not answered that it lacks the stream. Each peer must run, must give this site the permission to read the stream, and must not create it too. With --together, a peer with that option must also confirm the entry in .streams. `venation link delete` removes the empty directory";
+                        : "is not created, because "
+                                + stream.site
+                                        .group
+                                        .obstacleToCreation()
+                                        .orElse(
+                                                "a peer has not answered that it lacks the stream. Each peer must run, must give this site the permission to read the stream, and must not create it too. With --together, a peer with that option must also confirm the entry in .streams")
+                                + ". `venation link delete` removes the empty directory";
             case REWIND ->
                 "has not been rewound"
                         + (alerts.isEmpty()

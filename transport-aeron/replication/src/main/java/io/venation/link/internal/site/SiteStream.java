@@ -281,7 +281,11 @@ final class SiteStream extends StreamContext implements AutoCloseable {
     }
 
     private boolean isCreationWanted() {
-        return site.group.mark() == 0 ? allows(Order.CREATE) : site.group.mayCreate(name) && isCreationAsked();
+        return site.group.mark() == 0
+                ? allows(Order.CREATE)
+                : site.group.mayCreate(name)
+                        && isCreationAsked()
+                        && site.group.obstacleToCreation().isEmpty();
     }
 
     private boolean yieldsCreation(final Report answer) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.venation.aeron.FreePort;
 import io.venation.cli.Forked;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import java.io.IOException;
@@ -76,8 +77,12 @@ final class LostArbiterTest {
                 Forked c = start("c", etcd)) {
             createStream(a, b, c);
             etcd.stop();
+            assertContains("is not created", at("a/prices").error("create")); // the site can still begin that
             a.waitFor(() -> a.err().contains("the arbiter cannot be used"));
-            assertContains("is not created yet", at("a/prices").error("create"));
+            assertContains(
+                    "is not created, because this site cannot use the arbiter",
+                    at("a/rates").error("create"));
+            assertFalse(JournalDirectory.hasJournal(folder.resolve("a/rates")));
             assertTrue(hasSet("a", 3), "the new stream has made the members seem silent");
             at("a/orders").write(SAFE, "one");
 
