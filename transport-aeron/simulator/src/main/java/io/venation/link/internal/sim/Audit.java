@@ -136,6 +136,7 @@ final class Audit {
                 && !hasGap
                 && !world.roles.isRolledBack()
                 && !message.reign.beginsDrill
+                && !world.aloneAudit.covers(message.reign, message)
                 && copyCount(message, 1) == 0;
     }
 
@@ -282,7 +283,11 @@ final class Audit {
     /** Checks only the number that the writers require. */
     void checkSiteCount(final Host host, final Message message) {
         final Reign reign = message.reign;
-        if (!reign.equals(host.holdings.reign) || reign.beginsDrill || hasGap || world.roles.isRolledBack()) {
+        if (!reign.equals(host.holdings.reign)
+                || reign.beginsDrill
+                || world.aloneAudit.covers(reign, message)
+                || hasGap
+                || world.roles.isRolledBack()) {
             return;
         }
         final long found = copyCount(message, reign.leastSiteCount);

@@ -51,7 +51,7 @@ final class GroupProgram extends Program {
     @Override
     int turn() throws IOException {
         final Outcome outcome = commit.poll();
-        if (outcome == Outcome.ACKNOWLEDGED && !mount.isKilled()) {
+        if (outcome == Outcome.ACKNOWLEDGED && !mount.isKilled() && !world.aloneAudit.isAlone(host.holdings.reign)) {
             world.trace(this + ": " + group + " has committed " + next);
             world.groupAudit.onAcknowledged(host, group, next, isFirst);
         }

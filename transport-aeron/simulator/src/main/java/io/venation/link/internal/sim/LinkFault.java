@@ -56,14 +56,16 @@ public enum LinkFault {
     /** With an arbiter, a file system refuses all writes until its machine restarts. */
     DEAD_DISK,
 
-    /** The arbiter returns to an older record, after each site has seen the latest one. */
+    /** The arbiter returns to an older record, after each site has stored the latest one. */
     OLD_RECORD,
 
     /** The operator moves to a second arbiter, and some sites keep the address of the first one for a long time. */
     SECOND_ARBITER,
 
     /** The sites start after an upgrade: the arbiter has a record of version 1, and no site has a list of the streams. */
-    FORMER_RECORD;
+    FORMER_RECORD,
+    /** The operator lets the original or a copy continue on one disk, with {@code link promote --force --alone}. */
+    ALONE;
 
     /** Returns whether this kind changes how the sites and the operator react, and has no time of its own. */
     boolean isHabit() {

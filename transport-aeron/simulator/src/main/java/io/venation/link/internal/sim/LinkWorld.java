@@ -38,6 +38,7 @@ final class LinkWorld implements AutoCloseable {
 
     final SetAudit setAudit = new SetAudit(this);
     final GroupAudit groupAudit = new GroupAudit(this);
+    final AloneAudit aloneAudit = new AloneAudit(this);
     final SecondStream secondStream = new SecondStream(this);
 
     /** Null unless the services fail over by themselves. */
@@ -96,7 +97,7 @@ final class LinkWorld implements AutoCloseable {
                 case PERMISSIONS, ONE_WAY -> 35;
                 case FAILOVER, DAMAGE -> 70;
                 case ARBITER -> 30;
-                case TOGETHER -> 15;
+                case TOGETHER, ALONE -> 15;
                 case LOST_RECORD, DEAD_DISK, OLD_RECORD, SECOND_ARBITER -> 20;
                 case FORMER_RECORD -> 40;
                 default -> 50;

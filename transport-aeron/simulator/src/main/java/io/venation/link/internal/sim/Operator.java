@@ -78,6 +78,9 @@ final class Operator {
         } else if (world.chance(8) && host.holdings.reign != null && host.holdings.reign.parent != null) {
             links.redirect(host, host.holdings.reign.parent.host); // an old configuration comes back
         }
+        if (!isHealing() && world.has(LinkFault.ALONE) && world.chance(3)) {
+            continueAlone(world.chance(70) ? original : host);
+        }
         links.redirect(original, original);
         world.hosts.forEach(this::maintain);
     }
@@ -104,14 +107,25 @@ final class Operator {
         promote(host, !world.hasService || world.chance(world.arbiter == null ? 40 : 5));
     }
 
+    private void continueAlone(final Host host) {
+        if (host.holdings.reign != null && !host.isDrilled) {
+            world.aloneAudit.onAsked(host);
+            promote(host, new Request.Promote(true, true, false));
+        }
+    }
+
     void promote(final Host host, final boolean isForced) {
+        promote(host, Request.Promote.of(isForced));
+    }
+
+    private void promote(final Host host, final Request.Promote request) {
+        final boolean isForced = request.isForced();
         if ((host.isDrilled || !host.isInDrill())
                 && host.running(PromoteProgram.class).isEmpty()) {
             host.stop(SinkProgram.class);
             world.setAudit.isWaived |= isForced;
             final boolean isDrill = isForced && host.isDrilled && world.nowMs() % 3 != 0;
-            final Program command =
-                    new PromoteProgram(world, host, isDrill ? new Request.Drill() : Request.Promote.of(isForced));
+            final Program command = new PromoteProgram(world, host, isDrill ? new Request.Drill() : request);
             command.start();
             command.step();
             world.secondStream.promote(host, isForced);
@@ -229,7 +243,9 @@ final class Operator {
         } else {
             remedyCopies();
         }
-        if (remedyCount > 1 && original.advice.removeIf(line -> line.contains(FORCE_ALL))) {
+        if (remedyCount > 1
+                && original.holdings.state != null
+                && original.advice.removeIf(line -> line.contains(FORCE_ALL))) {
             original.stop(WriterProgram.class);
             promote(original, true);
         }

@@ -31,7 +31,7 @@ final class PromoteProgram extends Program {
                 host,
                 "promote"
                         + (request instanceof Request.Promote promote
-                                ? promote.isForced() ? " --force" : ""
+                                ? (promote.isForced() ? " --force" : "") + (promote.isAlone() ? " --alone" : "")
                                 : " --drill"));
         this.request = request;
         world.roles.allowEpoch(host);

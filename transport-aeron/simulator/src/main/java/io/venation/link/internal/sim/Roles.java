@@ -95,6 +95,7 @@ final class Roles {
         }
         site.durableReign =
                 durable == null ? before : reigns.get(durable.epoch().id());
+        world.aloneAudit.observe(host);
         if (before != null && before.isAfter(site.durableReign)) {
             world.fail(host + " goes back from " + before + " to " + site.durableReign);
         } else if (state != null && !isRolledBack) {

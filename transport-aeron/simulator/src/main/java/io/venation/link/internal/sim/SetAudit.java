@@ -63,7 +63,13 @@ final class SetAudit {
         acknowledged.add(message);
         final Row row = world.arbiter.row();
         if (row != null) {
+            // The operator has overruled the arbiter, but its set counts again now.
+            final boolean wasWaived = isWaived;
+            isWaived &= !(world.aloneAudit.hasBeenAlone(message.reign)
+                    && !world.arbiter.hasLostRecord()
+                    && message.reign.host.equals(ownerOf(row.original())));
             check(row, message);
+            isWaived = wasWaived;
         } else if (!world.arbiter.hasLostRecord()) {
             fail(message + " is acknowledged as in-sync, but the arbiter has no record");
         }

@@ -245,7 +245,7 @@ final class SimulatedArbiter {
             backup = server.value;
         } else if (row != null
                 && older.generation() < row.generation()
-                && world.hosts.stream().allMatch(this::hasSeenRow)) {
+                && world.hosts.stream().allMatch(this::hasStoredRow)) {
             world.trace("the arbiter returns to an older record");
             server.value = backup;
             backup = new byte[0];
@@ -254,8 +254,9 @@ final class SimulatedArbiter {
         }
     }
 
-    private boolean hasSeenRow(final Host host) {
-        final SiteState state = StoredState.read(host.disk, SecondStream.LIST);
+    /** A site forgets a row that it could not store. */
+    private boolean hasStoredRow(final Host host) {
+        final SiteState state = StoredState.readDurable(host.disk, SecondStream.LIST);
         return state != null
                 && state.members != null
                 && Generations.admits(row.generation(), state.members.generation());

@@ -38,7 +38,11 @@ final class StoredState {
     }
 
     static SiteState readDurable(final SimulatedDisk disk) {
-        return later(disk::readDurable);
+        return readDurable(disk, Host.DIRECTORY);
+    }
+
+    static SiteState readDurable(final SimulatedDisk disk, final String directory) {
+        return later(file -> disk.readDurable(file.replace(Host.DIRECTORY, directory)));
     }
 
     private static SiteState later(final Function<String, byte[]> contents) {

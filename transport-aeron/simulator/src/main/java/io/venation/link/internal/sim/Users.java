@@ -3,6 +3,7 @@ package io.venation.link.internal.sim;
 import io.venation.journal.JournalControl;
 import io.venation.journal.RetentionHold;
 import io.venation.journal.internal.Expiry;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.sim.Messages.Message;
 import java.io.IOException;
 import java.util.List;
@@ -140,6 +141,9 @@ final class Users {
                 ? "no new message is acknowledged" + (lastWriter == null ? "" : " (" + lastWriter.lastWords + ")")
                 : Streams.difference(world, last);
         missing = missing == null ? world.secondStream.difference(original) : missing;
+        if (missing == null && Watermark.isAlone(original.holdings.state) && !original.isInDrill()) {
+            missing = original + " is still alone";
+        }
         if (missing == null) {
             world.secondStream.audit(original);
             world.audit.requireSafeMessages(last);

@@ -1,5 +1,6 @@
 package io.venation.link.internal.sim;
 
+import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
@@ -145,6 +146,7 @@ final class WriterProgram extends Program implements WriterListener {
         noteWritten();
         if (!mount.isKilled()) {
             checkAcknowledgements();
+            checkAlone();
             checkWatermark();
             checkRequests();
             checkSwitchover();
@@ -261,12 +263,32 @@ final class WriterProgram extends Program implements WriterListener {
                 if (message.number < count && isChecked(message, message.number == count - 1)) {
                     final boolean waitsForCopy =
                             isDefault && message.needsCopy && message.number >= writer.recovered.number();
-                    final boolean isAlone = reign.beginsDrill && (followsSet || batches != null);
+                    final boolean isAlone = isAlone(message) && (followsSet || batches != null);
                     world.audit.onAcknowledged(host, reign, message, isAlone ? 0 : waitsForCopy ? 1 : siteCount);
-                    auditSet(message, followsSet || siteCount > 0);
+                    auditSet(message, !isAlone && (followsSet || siteCount > 0));
                 }
             }
             acknowledged = count;
+        }
+    }
+
+    private boolean isAlone(final Message message) {
+        return reign.beginsDrill || world.aloneAudit.covers(reign, message);
+    }
+
+    /** An original that is alone acknowledges each durable message, unless its writer has named a number of sites. */
+    private void checkAlone() {
+        final JournalControl control = writer.journal.control();
+        if (followsSet
+                && !writer.isClosed()
+                && writer.failure() == null
+                && writer.diskState() == 0
+                && reign.equals(host.holdings.reign)
+                && Watermark.isAlone(host.holdings.state)
+                && Watermark.isAlone(control.state())
+                && control.durable() == control.written()
+                && acknowledged < writer.tracker.writtenCount()) {
+            world.fail(this + " does not acknowledge message " + acknowledged + ", although its site is alone");
         }
     }
 
@@ -302,10 +324,10 @@ final class WriterProgram extends Program implements WriterListener {
         for (Message message = last; message != null && message.number >= request.first; message = message.previous) {
             if (message.number < request.end && isChecked(message, false)) {
                 world.audit.onAcknowledged(
-                        host, reign, message, needsWatermark && hasOwnSites && !reign.beginsDrill ? siteCount : 0);
+                        host, reign, message, needsWatermark && hasOwnSites && !isAlone(message) ? siteCount : 0);
                 if (needsWatermark) {
                     world.audit.checkSiteCount(host, message);
-                    auditSet(message, hasOwnSites);
+                    auditSet(message, hasOwnSites && !isAlone(message));
                 }
             }
         }

@@ -28,7 +28,12 @@ final class LinkSimulationTest {
     private static final int REPEAT_INTERVAL = 20;
     private static final Set<LinkFault> WITH_FIXED_SITES = EnumSet.range(LinkFault.KILLS, LinkFault.ROLLBACK);
 
+    /** A later kind of fault must not change the run of a seed that has found a fault. */
     private static LinkSimulation.Result run(final long seed) {
+        return LinkSimulation.run(seed, EnumSet.range(LinkFault.KILLS, LinkFault.FORMER_RECORD), null);
+    }
+
+    private static LinkSimulation.Result runWithAllKinds(final long seed) {
         return LinkSimulation.run(seed, EnumSet.allOf(LinkFault.class), null);
     }
 
@@ -243,7 +248,8 @@ final class LinkSimulationTest {
     @Test
     void shouldRefuseAGapWhileACopyWithoutALaneHasTheFrames() {
         final StringBuilder trace = new StringBuilder();
-        assertNull(LinkSimulation.run(660_109_002_002_420L, EnumSet.allOf(LinkFault.class), trace::append)
+        assertNull(LinkSimulation.run(
+                        660_109_002_002_420L, EnumSet.range(LinkFault.KILLS, LinkFault.FORMER_RECORD), trace::append)
                 .failure());
         assertTrue(trace.toString().contains("gap: error: /orders: site-a has had frame 40"));
     }
@@ -319,6 +325,11 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldCreateNoStreamAtAnOriginalThatCanHaveBeenReplaced() {
+        assertNull(run(660_109_004_501_960L).failure());
+    }
+
+    @Test
     void shouldAdmitNoMemberWhileAnUnlistedStreamAcknowledges() {
         assertNull(run(660_109_004_301_826L).failure());
     }
@@ -356,13 +367,13 @@ final class LinkSimulationTest {
     private static void runAll(final LongStream seeds) {
         seeds.boxed()
                 .gather(Gatherers.mapConcurrent(
-                        4 * Runtime.getRuntime().availableProcessors(), LinkSimulationTest::run))
+                        4 * Runtime.getRuntime().availableProcessors(), LinkSimulationTest::runWithAllKinds))
                 .forEach(result -> {
                     assertNull(
                             result.failure(),
                             () -> LinkSimulation.reduce(result).toString());
                     if (result.seed() % REPEAT_INTERVAL == 0) {
-                        assertEquals(result, run(result.seed()), "the run does not repeat");
+                        assertEquals(result, runWithAllKinds(result.seed()), "the run does not repeat");
                     }
                 });
     }
