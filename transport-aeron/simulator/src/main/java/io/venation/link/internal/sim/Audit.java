@@ -185,8 +185,10 @@ final class Audit {
                 && Holdings.firstSequence(file) < state.first
                 && Holdings.firstSequence(file) >= site.heldFrom) {
             final byte[] bytes = host.disk.read(file);
-            // A deletion before the hold can have taken the start of a message.
-            final int start = Holdings.firstSequence(file) == site.heldFrom ? Messages.firstStart(bytes) : 0;
+            // A deletion before the hold, or a restart, can have taken the start of a message.
+            final int start = Holdings.firstSequence(file) == site.heldFrom || site.restartsAt(file)
+                    ? Messages.firstStart(bytes)
+                    : 0;
             world.messages.find(Arrays.copyOfRange(bytes, start, bytes.length), ids);
         }
         ids.stream().mapToObj(world.messages::get).forEach(message -> {

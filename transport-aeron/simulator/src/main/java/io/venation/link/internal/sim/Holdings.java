@@ -136,6 +136,11 @@ final class Holdings {
         }
     }
 
+    /** Returns whether a restart has made a segment the first one. */
+    boolean restartsAt(final String segment) {
+        return gaps.contains(segment.substring(SEGMENT_PREFIX.length()));
+    }
+
     /** Also drops the messages that are no longer present. */
     void rescan() {
         present.clear();
