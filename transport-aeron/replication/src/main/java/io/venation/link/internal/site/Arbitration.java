@@ -312,7 +312,7 @@ final class Arbitration extends Together {
         }
         updateProblem();
         if (seat != null) {
-            own.attempt(() -> store(seat, answer));
+            own.attempt(() -> store(seat, answer, nowNs));
         }
         if (runsStreams) {
             runStreams(own, seat, isIdle, nowNs);
@@ -407,9 +407,9 @@ final class Arbitration extends Together {
         list.shorten();
     }
 
-    private void store(final GroupSeat seat, final RecordClient.Answer answer) throws IOException {
+    private void store(final GroupSeat seat, final RecordClient.Answer answer, final long nowNs) throws IOException {
         seat.store(answer, health(seat));
-        if (client.problem().isEmpty()) {
+        if (client.problem().isEmpty() && !mustBeSole(seat, nowNs)) {
             seat.invite();
         }
     }
@@ -484,6 +484,11 @@ final class Arbitration extends Together {
     /** Returns whether this original of the list should take over the streams that it does not lead. */
     private boolean wantsStreams(final long nowNs) {
         return seizes || (!client.record().isPaused() && listed.unserved(nowNs).isPresent());
+    }
+
+    /** Returns whether this original is about to take streams over, which only the sole member does. */
+    private boolean mustBeSole(final GroupSeat seat, final long nowNs) throws IOException {
+        return seat.isRecorded() && wantsStreams(nowNs) && !listed.leadsAll() && listed.mayTakeOver();
     }
 
     private void updateFault(final GroupSeat seat, final long nowNs) {
@@ -564,14 +569,7 @@ final class Arbitration extends Together {
             seat.stream.logOnce(
                     "the original is silent or has stopped, but this site does not take over, because it is not in sync or is damaged");
         }
-        return seat.isRecorded()
-                        && !seat.isSole()
-                        && isKnown
-                        && wantsStreams(nowNs)
-                        && !listed.leadsAll()
-                        && listed.mayTakeOver()
-                ? seat.alone()
-                : seat.propose();
+        return !seat.isSole() && isKnown && mustBeSole(seat, nowNs) ? seat.alone() : seat.propose();
     }
 
     private void migrate(final SiteStream own, final ArbiterRecord record, final long nowNs) throws IOException {
