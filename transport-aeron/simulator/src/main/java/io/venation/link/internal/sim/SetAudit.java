@@ -9,17 +9,25 @@ import io.venation.link.internal.site.StreamList;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 
 /** Checks that each member of the recorded set has each message that was acknowledged as in-sync, and that none is ever lost. */
 final class SetAudit {
+    /** No faults explain more changes of the set in this time. */
+    private static final int ROW_LIMIT = 40;
+
+    private static final int ROW_PERIOD_MS = 5_000;
+
     private final LinkWorld world;
+    private final Queue<Long> rowTimesMs = new ArrayDeque<>();
     private final Map<Long, Host> owners = new HashMap<>();
     private final List<Message> acknowledged = new ArrayList<>();
 
@@ -76,6 +84,10 @@ final class SetAudit {
     }
 
     void onRow(final Row row) {
+        rowTimesMs.add(world.nowMs());
+        if (rowTimesMs.size() > ROW_LIMIT && world.nowMs() - rowTimesMs.remove() < ROW_PERIOD_MS) {
+            world.fail("the sites change the record without end");
+        }
         noteDeletions();
         final Host next = ownerOf(row.original());
         originals.add(next);

@@ -130,6 +130,7 @@ final class SiteAudit {
     /** Checks that an original which invites clients after its start has, or waits for, the frames of each copy that has answered. */
     void onResumed(final ServiceProgram service, final long end) {
         final Host host = service.host;
+        world.roles.observe(host); // a forced promotion can have begun another reign in this turn
         if (host.holdings.isTwin()) { // the copies can get further frames from the real original meanwhile
             return;
         }

@@ -335,6 +335,11 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldInviteNoSiteWhileTheOriginalNeedsToBeTheSoleMember() {
+        assertNull(runWithAllKinds(660_109_004_803_784L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
