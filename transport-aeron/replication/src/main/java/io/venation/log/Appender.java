@@ -43,7 +43,7 @@ final class Appender implements WriterListener, AutoCloseable {
                 directory,
                 WriterOptions.ofSite(Owner.LOG, settings.acknowledgement(), Threading.OWN),
                 settings.compression(),
-                MessageWriter.queue(settings.limits().maxLength(), MessageWriter.QUEUE_LENGTH));
+                MessageWriter.queue(settings.limits().maxLength(), settings.queueLength()));
         try {
             next = writer.recovered.number();
             start = Position.of(writer.journal.control().state(), next);

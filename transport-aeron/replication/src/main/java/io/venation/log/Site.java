@@ -16,6 +16,7 @@ import io.venation.link.internal.aeron.SitePlan;
 import io.venation.link.internal.site.StreamDirectories;
 import io.venation.link.internal.site.StreamList;
 import io.venation.link.internal.wire.LinkProtocol;
+import io.venation.link.internal.write.MessageWriter;
 import io.venation.security.KeyDirectory;
 import io.venation.security.internal.CipherWarmUp;
 import io.venation.security.internal.NodeAddress;
@@ -75,6 +76,7 @@ public final class Site implements AutoCloseable {
                             plan.peers.isEmpty() ? Acknowledgement.DEFAULT : Acknowledgement.IN_SYNC),
                     builder.compression,
                     context.messageLimits(),
+                    MessageWriter.QUEUE_LENGTH,
                     builder.timeoutNs,
                     context.closeTimeoutNs(),
                     context.errorHandler());
@@ -165,7 +167,7 @@ public final class Site implements AutoCloseable {
                 PrivateFiles.claim(directory, StoreFiles.PLAIN::forceDirectory);
             }
             directories.add(directory);
-            logs.put(name, new Log(directory, settings, link));
+            logs.put(name, new Log(directory, settings.forLog(logs.size()), link));
         }
         return logs.get(name);
     }

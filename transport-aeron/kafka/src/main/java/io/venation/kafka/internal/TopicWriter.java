@@ -24,7 +24,6 @@ import org.apache.kafka.common.protocol.Errors;
 /** Holds the journal of a topic for its producers, within one epoch. Any thread. */
 final class TopicWriter implements WriterListener, AutoCloseable {
     private static final int QUEUE_LENGTH = 4 << 20;
-    private static final int SHARED_QUEUE_LENGTH = 256 << 10;
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(200);
     /** The end of a connection sends no signal. */
     private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
@@ -52,7 +51,8 @@ final class TopicWriter implements WriterListener, AutoCloseable {
                 WriterOptions.ofSite(
                         Owner.TOPIC, writing.acknowledgement(), isShared ? Threading.SHARED : Threading.OWN),
                 writing.compression(),
-                MessageWriter.queue(MessageLimits.DEFAULT_MAX_LENGTH, isShared ? SHARED_QUEUE_LENGTH : QUEUE_LENGTH));
+                MessageWriter.queue(
+                        MessageLimits.DEFAULT_MAX_LENGTH, isShared ? MessageWriter.SHORT_QUEUE_LENGTH : QUEUE_LENGTH));
         try {
             batches = new BatchWriter(writer, SystemNanoClock.INSTANCE, memory);
         } catch (final IOException | RuntimeException e) {

@@ -3,6 +3,7 @@ package io.venation.kafka.internal;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.batch.BatchWriter;
+import io.venation.link.internal.write.MessageWriter;
 import io.venation.link.internal.write.Originals;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +36,7 @@ final class TopicWriters implements AutoCloseable {
 
     /** Counts the writers of a site. The first ones have their own threads and long queues, and stay open unless there are more. */
     static final class Pool {
-        static final int OWN_LIMIT = 16;
+        static final int OWN_LIMIT = MessageWriter.LONG_QUEUE_LIMIT;
 
         private final KafkaOptions.Writing writing;
         private final AtomicInteger count = new AtomicInteger();

@@ -10,6 +10,7 @@ import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.write.WriterOptions.Owner;
 import io.venation.message.internal.StreamEnd;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,7 +31,7 @@ import java.util.function.BooleanSupplier;
  *   <li>Otherwise one thread sleeps on the control file.
  * </ul>
  *
- * <p>Any thread. Allocates nothing after construction.
+ * <p>Any thread. Allocates only if more writes wait than ever before.
  */
 public final class CommitTracker {
     /** The result for a message and all earlier ones. */
@@ -49,6 +50,7 @@ public final class CommitTracker {
         ACKNOWLEDGED
     }
 
+    private static final int FIRST_MARK_COUNT = 64;
     private static final int MARK_COUNT = 4_096;
     private static final long SHORTEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -400,7 +402,7 @@ public final class CommitTracker {
         /** A mark has the four arguments of {@link #add}. The sequences ascend strictly. */
         private static final int WIDTH = 4;
 
-        private final long[] marks = new long[(countsFrames ? 1 : MARK_COUNT) * WIDTH];
+        private long[] marks = new long[FIRST_MARK_COUNT * WIDTH];
         private int head;
         private int size;
         /** Lets a polling thread see without the lock that nothing has changed. */
@@ -425,6 +427,8 @@ public final class CommitTracker {
                 size--;
             } else if (size == MARK_COUNT) {
                 thinOut();
+            } else if (size * WIDTH == marks.length) {
+                grow();
             }
             final int index = index(size++);
             marks[index] = sequence;
@@ -432,6 +436,13 @@ public final class CommitTracker {
             marks[index + 2] = count;
             marks[index + 3] = position;
             oldestSequence = marks[head];
+        }
+
+        /** The marks that have wrapped around continue after the others. */
+        private void grow() {
+            final int length = marks.length;
+            marks = Arrays.copyOf(marks, 2 * length);
+            System.arraycopy(marks, 0, marks, length, head);
         }
 
         /** Removes about half of the marks or more. The next mark covers the messages of a removed one. */
@@ -446,7 +457,7 @@ public final class CommitTracker {
         }
 
         private int index(final int age) {
-            return (head + age * WIDTH) % (MARK_COUNT * WIDTH);
+            return (head + age * WIDTH) % marks.length;
         }
 
         void advance(final long sequence) {

@@ -33,6 +33,12 @@ public final class MessageWriter extends JournalWriter {
     /** Bytes of the usual queue. */
     public static final int QUEUE_LENGTH = 2 << 20;
 
+    /** Only so many writers of a site get long queues, so that its memory does not grow with each further stream. */
+    public static final int LONG_QUEUE_LIMIT = 16;
+
+    /** Bytes of the queue of each further writer. */
+    public static final int SHORT_QUEUE_LENGTH = 256 << 10;
+
     /** The clocks of two sites can differ a little. */
     public static final long CLOCK_TOLERANCE_MS = 10_000;
 

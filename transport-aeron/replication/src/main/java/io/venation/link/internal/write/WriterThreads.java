@@ -4,6 +4,7 @@ import io.venation.internal.Timers;
 import io.venation.internal.WakingThread;
 import io.venation.journal.internal.control.ControlSignal;
 import io.venation.link.Acknowledgement;
+import io.venation.link.internal.write.WriterOptions.Owner;
 import io.venation.link.internal.write.WriterOptions.Threading;
 import io.venation.message.internal.SendingThread;
 import java.util.concurrent.TimeUnit;
@@ -13,10 +14,12 @@ import java.util.concurrent.locks.LockSupport;
  * Runs the stages of a {@link JournalWriter}. At low rates, the commit thread does all of them: it appends, forces, and sends for a source
  * in this process. Messages that arrive meanwhile share the next frame. With a backlog, the writing thread appends beside the forces.
  *
- * <p>Without messages, the commit thread only looks whether another process has changed the role, five times a second.
+ * <p>Without messages, the commit thread only looks whether another process has changed the role, five times a second. A site in the same
+ * process signals that, so the thread of its writer only checks the files, once a second.
  */
 final class WriterThreads implements AutoCloseable {
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long SIGNALLED_IDLE_NS = TimeUnit.SECONDS.toNanos(1);
 
     final SendingThread writing;
 
@@ -81,7 +84,7 @@ final class WriterThreads implements AutoCloseable {
                 if (writer.isHolding()) {
                     writer.tracker.await(writer.tracker.lastTicket(), IDLE_NS);
                 } else if (!hasWork && !committing.isClosed()) {
-                    LockSupport.parkNanos(Timers.ns(IDLE_NS));
+                    LockSupport.parkNanos(Timers.ns(idleNs()));
                 }
             } while (!committing.isClosed() || writer.isHolding());
         } catch (final InterruptedException | RuntimeException | Error e) {
@@ -91,6 +94,11 @@ final class WriterThreads implements AutoCloseable {
             writing.delegate(null);
             local.removeWriter(this);
         }
+    }
+
+    /** No signal announces that a disk works again. */
+    private long idleNs() {
+        return writer.options.owner() == Owner.PROGRAM || writer.agent.failure() != null ? IDLE_NS : SIGNALLED_IDLE_NS;
     }
 
     /** Waits for the last turns, even if the caller is interrupted. During a switchover, they wait for the acknowledgements. */

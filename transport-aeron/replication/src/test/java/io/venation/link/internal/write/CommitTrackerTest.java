@@ -142,6 +142,21 @@ final class CommitTrackerTest {
         assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED);
     }
 
+    /** The first confirmation moves the start of the ring, which then grows twice. */
+    @Test
+    void shouldAcknowledgeEachFrameOfAGrowingBacklog() {
+        write(50);
+        writer.commit();
+        confirm(40);
+        assertEquals(80, tracker.acknowledgedCount());
+        write(150);
+        writer.commit();
+        for (long end = 41; end <= 200; end++) {
+            confirm(end);
+            assertEquals(2 * end, tracker.acknowledgedCount());
+        }
+    }
+
     @Test
     void shouldWaitByDefaultOnlyWhileTheStreamHasAPeer() throws IOException {
         site.remove();
