@@ -97,15 +97,17 @@ public record SharedPosition(
     }
 
     /**
-     * Returns the later of two positions in one epoch. If neither includes the other, the lower one that is not removed wins, unless
-     * the higher one has passed it in a later epoch.
+     * Returns the later of two positions in one epoch. A position that has passed the other in a later epoch wins. Otherwise, if neither
+     * includes the other, the lower one that is not removed wins.
      */
     public SharedPosition merge(final SharedPosition other) {
         final Map<Long, Long> all = new HashMap<>(versions);
         other.versions.forEach((site, version) -> all.merge(site, version, Math::max));
         final Map<Long, Long> joined = with(all, origin).versions;
         final boolean includesOther = joined.equals(versions);
-        if (includesOther != joined.equals(other.versions)) {
+        // A loss of power can remove a commit that a peer has got, and the next one then has the same version.
+        if (includesOther != joined.equals(other.versions)
+                && !(includesOther ? other.hasPassed(this) : hasPassed(other))) {
             return includesOther ? this : other;
         }
         final boolean wins = isRemoved == other.isRemoved

@@ -101,6 +101,17 @@ final class SharedPositionTest {
                 10, old.merge(commitIn(1, 900, commitIn(1, 11, null, 2), 2)).next());
     }
 
+    /** Site 2 loses a commit that site 1 has got, and its next commit has the same version. */
+    @Test
+    void shouldPreferALaterEpochAfterALossOfPower() {
+        final SharedPosition start = commitIn(0, 5, null, 1);
+        final SharedPosition old = commitIn(0, 34, commitIn(0, 7, start, 2), 1);
+        final SharedPosition later = commitIn(1, 39, start, 2);
+        assertEquals(39, later.merge(old).next());
+        assertEquals(later.merge(old), old.merge(later));
+        assertEquals(later.merge(old), old.merge(later.merge(old)));
+    }
+
     @Test
     void shouldKeepAConsumerThatCommitsWhileAnotherSiteRemovesIt() {
         final SharedPosition start = commit(5, null, 1);
