@@ -165,6 +165,7 @@ final class Attempt {
         sources = hasLane ? List.of() : able;
         final Optional<Neighbour> original = now.neighbours().stream()
                 .filter(site -> site.journal().isOriginal() && site.isIn(state) && site.is(MAY_BE_ORIGINAL))
+                .filter(site -> site.is(MAY_PROMOTE) || !isAsking()) // a clone says nothing about the asked original
                 .max(Comparator.<Neighbour, Boolean>comparing(site -> site.is(MAY_PROMOTE))
                         .thenComparing(site -> site.is(ANSWERED)));
         if (original.isPresent() && !isGranted) {

@@ -202,6 +202,20 @@ final class ReplicaTest {
     }
 
     @Test
+    void shouldNotCallACloneTheOriginalAfterItHasAskedTheRealOne() {
+        beginAttempt(Intent.SWITCHOVER);
+        step(original(end));
+        assertEquals(REQUEST, replica.request());
+        facts.remove(MAY_PROMOTE);
+        assertEquals(List.of(), step(original(end)));
+        seconds += 12;
+        final String reason = assertInstanceOf(
+                        Effect.Refuse.class, step(original(end)).getFirst())
+                .reason();
+        assertTrue(reason.contains("can have stopped its writer and handed over"), reason);
+    }
+
+    @Test
     void shouldEnterItsOwnGrantWithoutACommandButOnlyAtItsStart() {
         state.request = REQUEST;
         assertEquals(List.of(), step(peer(true, 5, null, grantAt(5, new UUID(3, 4)))));
