@@ -189,12 +189,18 @@ final class Operator {
         final List<Host> others = world.hosts.stream()
                 .filter(host -> !host.equals(original) && !host.isDrilled)
                 .toList();
+        final Optional<Host> successor =
+                others.stream().filter(host -> host.holdings.reign != null).findFirst();
         remedyCount++;
         world.hosts.forEach(this::omitAwaitedPeer);
         deleteStaleSegment();
         final Optional<Host> keeper = world.secondStream.remedy(original);
         if (isChainBlocked()) {
             connectAllSites();
+        } else if (original.holdings.isOriginal()
+                && successor.isPresent()
+                && original.advice.removeIf(line -> line.contains("a frame first, or promote another site"))) {
+            promote(successor.get(), true);
         } else if (!original.holdings.isOriginal()
                 || (original.holdings.state.members != null && original.holdings.state.members.size() == 0)) {
             final Host latest = world.hosts.stream()
