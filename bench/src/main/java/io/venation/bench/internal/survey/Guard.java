@@ -165,7 +165,7 @@ final class Guard {
     private static List<Verdict> confirm(
             final List<Verdict> verdicts, final Predicate<Verdict> isOpen, final Part part, final DoubleSupplier stolen)
             throws IOException, InterruptedException, ExecutionException {
-        stolen.getAsDouble(); // forgets the time before
+        final double _ = stolen.getAsDouble(); // forgets the time before
         final Map<String, double[]> ratios = part.measure(true);
         final double share = stolen.getAsDouble();
         return verdicts.stream()

@@ -14,7 +14,7 @@ final class PlantedFailoverBugsTest {
     /** The bugs are: a read ends the wait for a site, any copy takes over, and a site is admitted before it has caught up. */
     @ParameterizedTest
     @CsvSource({
-        "replica.GroupReplica, mayStopAwaiting(, 1755",
+        "replica.GroupReplica, mayStopAwaiting(, 2203",
         "replica.GroupClaim, isMember(, 1696",
         "site.StreamSeat, hasCaughtUp(, 3832"
     })
@@ -39,7 +39,7 @@ final class PlantedFailoverBugsTest {
                         "io.venation.link.internal.site.DiskProbe",
                         "isFailing(",
                         code -> code.iconst_0().ireturn())
-                .assertFound(706, "its disk is dead", LinkFault.DEAD_DISK);
+                .assertFound(981, "its disk is dead", LinkFault.DEAD_DISK);
     }
 
     @Test
