@@ -26,7 +26,7 @@ record Settings(
         return Math.clamp(TimeUnit.NANOSECONDS.convert(time), 0, Long.MAX_VALUE / 4);
     }
 
-    /** Returns the settings for the next log of a site that has a number of them. */
+    /** Returns the settings for a new log. The count is that of the logs which its site has opened before. */
     Settings forLog(final int count) {
         final int length = count < MessageWriter.LONG_QUEUE_LIMIT ? queueLength : MessageWriter.SHORT_QUEUE_LENGTH;
         return new Settings(acknowledgement, compression, limits, length, timeoutNs, closeTimeoutNs, errorHandler);

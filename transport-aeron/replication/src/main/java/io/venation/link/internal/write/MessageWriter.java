@@ -33,7 +33,7 @@ public final class MessageWriter extends JournalWriter {
     /** Bytes of the usual queue. */
     public static final int QUEUE_LENGTH = 2 << 20;
 
-    /** Only so many writers of a site get long queues, so that its memory does not grow with each further stream. */
+    /** Only so many writers of a site get long queues, because hundreds of them would need gigabytes. */
     public static final int LONG_QUEUE_LIMIT = 16;
 
     /** Bytes of the queue of each further writer. */
