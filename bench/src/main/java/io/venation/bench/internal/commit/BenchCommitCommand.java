@@ -46,6 +46,9 @@ import picocli.CommandLine.Option;
             "To judge a disk in half a minute, run: venation bench commit --quick --dir DIR"
         })
 public final class BenchCommitCommand extends RoundsCommand {
+    /** On two cores, the compilers of both sites need this time. Until then, a commit takes up to twice as long. */
+    private static final int WARM_UP_SECONDS = 20;
+
     private static final int QUICK_WARM_UP_SECONDS = 10;
     private static final long ROUND_TRIP_LIMIT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final String P50 = "p50";
@@ -173,8 +176,8 @@ public final class BenchCommitCommand extends RoundsCommand {
     private Figures<Key> measure(final CommitSites sites, final List<Variant> chosen, final List<Load> loads)
             throws IOException, InterruptedException {
         final long turnNs = TimeUnit.MILLISECONDS.toNanos(millis);
-        final long warmUpNs = TimeUnit.SECONDS.toNanos(Objects.requireNonNullElse(
-                warmUpSeconds, isQuick ? QUICK_WARM_UP_SECONDS : CommitSites.WARM_UP_SECONDS));
+        final long warmUpNs = TimeUnit.SECONDS.toNanos(
+                Objects.requireNonNullElse(warmUpSeconds, isQuick ? QUICK_WARM_UP_SECONDS : WARM_UP_SECONDS));
         for (final Variant variant : chosen) {
             if (variant.takes(Load.closed(2))) { // the floor has too little code to need it
                 sites.turn(variant, Load.closed(1), warmUpNs);

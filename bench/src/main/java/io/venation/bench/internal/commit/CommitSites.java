@@ -1,5 +1,6 @@
 package io.venation.bench.internal.commit;
 
+import io.venation.bench.internal.measure.Compilers;
 import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.message.Lines;
@@ -25,9 +26,6 @@ import java.util.stream.Stream;
 
 /** Runs the systems of some variants at the two ends of a line, with keys and their defaults. One thread. */
 public final class CommitSites implements AutoCloseable {
-    /** On two slow cores, the compilers of both sites need this time. Until then, a commit takes up to twice as long. */
-    public static final int WARM_UP_SECONDS = 20;
-
     private static final long BYTES_PER_SECOND = 125_000_000;
     private static final long QUEUE_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -185,15 +183,22 @@ public final class CommitSites implements AutoCloseable {
         return new Load.Result(numbers[0], numbers[1], numbers[2]);
     }
 
-    /** Returns the median commits of the floor and of an embedded link in each round, in µs. */
-    public static Figures<String> againstFloor(final long warmUpNs, final int rounds, final long turnNs)
+    /**
+     * Returns the median commits of the floor and of an embedded link in each round, in µs.
+     *
+     * @param awaitsCompilers whether the warm-up lasts until the JIT compilers are quiet.
+     */
+    public static Figures<String> againstFloor(final int rounds, final long turnNs, final boolean awaitsCompilers)
             throws IOException, InterruptedException {
         final List<Variant> variants = List.of(Variant.FLOOR, Variant.EMBEDDED);
         final Figures<String> times = new Figures<>();
         try (ProcessDirectory folder = ProcessDirectory.create(Path.of(System.getProperty("java.io.tmpdir")));
                 CommitSites sites = new CommitSites(folder.path(), 0, "")) {
             sites.start(variants, null);
-            sites.turn(Variant.EMBEDDED, Load.closed(1), warmUpNs);
+            sites.turn(Variant.EMBEDDED, Load.closed(1), 2L * rounds * turnNs);
+            if (awaitsCompilers) {
+                Compilers.warmUp(() -> sites.turn(Variant.EMBEDDED, Load.closed(1), turnNs));
+            }
             times.measure(0, rounds, _ -> {
                 for (final Variant variant : variants) {
                     times.add(

@@ -3,6 +3,7 @@ package io.venation.bench.internal.hosts;
 import io.venation.aeron.PlaneContext;
 import io.venation.aeron.internal.ChannelProfile;
 import io.venation.bench.internal.measure.Check;
+import io.venation.bench.internal.measure.Compilers;
 import io.venation.bench.internal.measure.Figure;
 import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.message.ClassPath;
@@ -166,12 +167,20 @@ public final class Hosts implements AutoCloseable {
         }
     }
 
-    /** Returns Aeron's median round trip divided by Venation's, for the best turns of each round. The warm-up has two rounds. */
-    public static double[] roundTripRatios(final int rounds, final int turnCount, final long turnNs)
+    /**
+     * Returns Aeron's median round trip divided by Venation's, for the best turns of each round. The warm-up has at least two rounds.
+     *
+     * @param awaitsCompilers whether the warm-up lasts until the JIT compilers are quiet.
+     */
+    public static double[] roundTripRatios(
+            final int rounds, final int turnCount, final long turnNs, final boolean awaitsCompilers)
             throws IOException, InterruptedException {
         try (ProcessDirectory folder = newFolder();
                 Hosts hosts = new Hosts(Part.ROUND_TRIP, folder.path())) {
             hosts.start(null);
+            if (awaitsCompilers) {
+                Compilers.warmUp(() -> hosts.measure(turnCount, 0, turnNs));
+            }
             final Map<String, Figure> medians = hosts.measure(2 * turnCount, rounds * turnCount, turnNs)
                     .row(new Row(Part.ROUND_TRIP + "-p50", Load.LONE.length(), "us"));
             return IntStream.range(0, rounds)

@@ -226,10 +226,8 @@ final class GuardedRatios {
 
     /** Compares the commit of an embedded link with its floor. Returns no ratio on a disk whose fsync hardly counts. */
     static Map<String, double[]> commit(final boolean isLong) throws IOException, InterruptedException {
-        final long warmUpNs =
-                isLong ? TimeUnit.SECONDS.toNanos(CommitSites.WARM_UP_SECONDS) : 2L * ROUNDS * COMMIT_TURN_NS;
         final Figures<String> times =
-                CommitSites.againstFloor(warmUpNs, ROUNDS, (isLong ? LONG_FACTOR : 1) * COMMIT_TURN_NS);
+                CommitSites.againstFloor(ROUNDS, (isLong ? LONG_FACTOR : 1) * COMMIT_TURN_NS, isLong);
         final Figure floor = times.get("floor");
         return floor.min() < SHORTEST_FLOOR_US
                 ? Map.of()
@@ -239,7 +237,7 @@ final class GuardedRatios {
     /** Compares the round trip of an encrypted message between two hosts with that of plain Aeron. */
     static Map<String, double[]> roundTrip(final boolean isLong) throws IOException, InterruptedException {
         final int turnCount = (isLong ? LONG_FACTOR : 1) * SLICES;
-        return Map.of(Guard.ROUND_TRIP, Hosts.roundTripRatios(ROUNDS, turnCount, ECHO_TURN_NS));
+        return Map.of(Guard.ROUND_TRIP, Hosts.roundTripRatios(ROUNDS, turnCount, ECHO_TURN_NS, isLong));
     }
 
     /** Returns the speed of a thread that does one kind of work after the other. */

@@ -36,6 +36,9 @@
  * yields loses whole time slices to other programs, so a round counts the best of its turns of 50 ms. The round trip fails if it is 1.7
  * times Aeron's in each round. A driver that sleeps for 0.2 ms before it sends takes at least twice as long as Aeron.
  *
+ * <p>Venation's commit and round trip run more code than their references, and the JIT compilers share the cores with them. On two slow
+ * cores, both take twice as long for about half a minute. So the measurement that confirms a failure begins when the compilers are quiet.
+ *
  * <p>A busy hypervisor does not slow both sides of a ratio alike. If it takes the processors away in bursts, the floor of a commit still
  * fits between two of them, but the link's commit does not, and takes 20 times as long. So a failure counts only if the steal time of
  * {@code /proc/stat} stays below 10 % in each period of 3 s.
