@@ -21,18 +21,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Runs the thread of one log, which opens and closes the writer as the role changes, and reports that role. Signals of the journal wake it.
- * Once a second, it looks for the changes of other processes. Any thread.
+ * Runs the thread of one log, which opens and closes the writer as the role changes, and reports that role. Signals of the journal wake it,
+ * and so does the site when the journal arrives. Once a second, it looks for the changes of other processes. Any thread.
  */
 final class Keeper implements AutoCloseable {
     private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final long ABSENT_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long DRAIN_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /** The site holds the journal for a moment while it changes the role, so a shorter failure does not count. */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
-
-    private final long createdNs = System.nanoTime();
 
     /** Tells what happens to an append. */
     sealed interface Phase {}
@@ -130,6 +128,11 @@ final class Keeper implements AutoCloseable {
         }
     }
 
+    /** Begins a turn, and does not wait. */
+    void wake() {
+        thread.wake();
+    }
+
     private void onChange(final ControlSignal.Change change) {
         changes.send();
         if (change != ControlSignal.Change.DURABLE) {
@@ -202,7 +205,7 @@ final class Keeper implements AutoCloseable {
         }
         if (!openControl()) {
             enter(NO_STREAM);
-            return Math.clamp((System.nanoTime() - createdNs) / 8, ABSENT_NS, CHECK_NS); // a site can wait for many
+            return Timers.ns(CHECK_NS);
         }
         final boolean awaitsPeers = control.awaitsPeers(); // first, because a later epoch ends that
         final SiteState state = control.state();
@@ -308,7 +311,7 @@ final class Keeper implements AutoCloseable {
         if (appender != null) {
             appender.stop();
             for (appender.settle(); appender.hasHope() && deadlineNs - System.nanoTime() > 0; appender.settle()) {
-                LockSupport.parkNanos(Math.min(ABSENT_NS, deadlineNs - System.nanoTime()));
+                LockSupport.parkNanos(Math.min(DRAIN_NS, deadlineNs - System.nanoTime()));
             }
         }
     }

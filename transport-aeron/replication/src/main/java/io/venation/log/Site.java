@@ -28,11 +28,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
@@ -48,7 +48,7 @@ import org.agrona.CloseHelper;
 public final class Site implements AutoCloseable {
     private final Path home;
     private final Set<Path> directories = new ConcurrentSkipListSet<>();
-    private final Map<String, Log> logs = new HashMap<>();
+    private final Map<String, Log> logs = new ConcurrentHashMap<>();
     /** Null if the caller owns the plane. */
     private final LatticePlane ownPlane;
 
@@ -110,6 +110,14 @@ public final class Site implements AutoCloseable {
         @Override
         public void add(final String name) {
             directories.add(directoryOf(name));
+        }
+
+        @Override
+        public void onOpened(final String name) {
+            final Log log = logs.get(name);
+            if (log != null) { // otherwise `log` awaits a turn
+                log.keeper.wake();
+            }
         }
     }
 

@@ -89,6 +89,21 @@ final class ReplicatedLogTest extends Sites {
     }
 
     @Test
+    void shouldWakeALogWhenItsJournalArrives() throws Exception {
+        final Site a = start("a", "b");
+        final Log log;
+        Timers.prolong(TimeUnit.HOURS.toNanos(1));
+        try {
+            log = a.log("orders"); // the site creates it only when b has answered
+        } finally {
+            Timers.prolong(0);
+            planes.forEach(plane -> DriverTurns.of(plane.driver().aeron()).onChange());
+        }
+        start("b", "a").log("orders");
+        assertEquals(0, awaitOriginal(log).position().number());
+    }
+
+    @Test
     void shouldPromoteALogAsSoonAsItsSiteHasConfirmedAMessage() throws Exception {
         final Log copy = start("b", "a").log("orders");
         append(start("a", "b").log("orders"), "one");
@@ -372,7 +387,7 @@ final class ReplicatedLogTest extends Sites {
         append(a, "first");
         final List<Cursor> cursors = List.of(a.read(a.end()), b.read(a.end()));
         append(a, "second");
-        for (final Cursor cursor : cursors) { // a copy finds its journal, and asks for the watermark, by timers
+        for (final Cursor cursor : cursors) { // a copy asks for the watermark by a timer
             assertEquals(List.of("second"), take(cursor, 1));
         }
         Turns.until(() -> planes.stream()

@@ -317,6 +317,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
             if (seat != null) {
                 attempt(seat::doubtRole);
             }
+            site.options.directories().onOpened(name);
         }
         if (served != null && !site.links.isEmpty()) {
             served.control.notePeer(true);

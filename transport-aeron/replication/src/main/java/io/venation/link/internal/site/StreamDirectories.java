@@ -30,6 +30,9 @@ public interface StreamDirectories {
      */
     default void add(final String name) throws IOException {}
 
+    /** Tells that the site has opened the journal of a stream, which can be new. It must not wait. */
+    default void onOpened(final String name) {}
+
     /**
      * Returns the parent in which the site keeps {@code .streams}, the list of its streams. Without an arbiter, that gives them one
      * original. The default is null: each stream then has its own original, or a site with an arbiter chooses a place.
