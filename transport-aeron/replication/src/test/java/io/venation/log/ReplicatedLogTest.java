@@ -90,14 +90,15 @@ final class ReplicatedLogTest extends Sites {
 
     @Test
     void shouldWakeALogWhenItsJournalArrives() throws Exception {
-        final Site a = start("a", "b");
+        final LatticePlane plane = plane();
+        final Site a = start(builder("a", "b").plane(plane));
         final Log log;
         Timers.prolong(TimeUnit.HOURS.toNanos(1));
         try {
             log = a.log("orders"); // the site creates it only when b has answered
         } finally {
             Timers.prolong(0);
-            planes.forEach(plane -> DriverTurns.of(plane.driver().aeron()).onChange());
+            DriverTurns.of(plane.driver().aeron()).onChange();
         }
         start("b", "a").log("orders");
         assertEquals(0, awaitOriginal(log).position().number());
