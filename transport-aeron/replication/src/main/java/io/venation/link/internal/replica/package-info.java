@@ -13,6 +13,7 @@
  *
  * <p>Each step is durable before it is reported. Only the grant makes a new original, and it ends the old one in the same write.
  *
- * <p>With an arbiter, {@link io.venation.link.internal.replica.GroupReplica} decides on the in-sync set of all streams in the same way.
+ * <p>With an arbiter, {@link io.venation.link.internal.replica.GroupReplica} decides on the in-sync set of all streams in the same way,
+ * and a {@link io.venation.link.internal.replica.StreamReplica} on the directories for which each stream waits.
  */
 package io.venation.link.internal.replica;

@@ -11,6 +11,7 @@ import io.venation.link.internal.arbiter.ArbiterRecord;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.arbiter.FormerRecord;
 import io.venation.link.internal.arbiter.RecordClient;
+import io.venation.link.internal.replica.Listing;
 import io.venation.link.internal.replica.Standing;
 import io.venation.link.internal.request.Order;
 import io.venation.link.internal.request.Reply;

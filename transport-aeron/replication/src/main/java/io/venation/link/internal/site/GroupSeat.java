@@ -11,6 +11,7 @@ import io.venation.link.internal.replica.GroupEvent;
 import io.venation.link.internal.replica.GroupReplica;
 import io.venation.link.internal.replica.GroupSituation;
 import io.venation.link.internal.replica.Standing;
+import io.venation.link.internal.replica.StreamSituation;
 import io.venation.link.internal.wire.Report;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -65,6 +66,10 @@ final class GroupSeat extends Seat implements GroupClaim {
 
     Set<Long> joining() {
         return replica.joining();
+    }
+
+    StreamSituation.Group forStreams() {
+        return new StreamSituation.Group(state(), tag, durable(), row, others, joining());
     }
 
     /** Returns the sites that follow the list closely, and are no members. */

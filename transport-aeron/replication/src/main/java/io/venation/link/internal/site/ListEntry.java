@@ -1,5 +1,6 @@
 package io.venation.link.internal.site;
 
+import io.venation.link.internal.replica.Listing;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;

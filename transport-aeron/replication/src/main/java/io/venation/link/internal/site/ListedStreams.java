@@ -2,6 +2,7 @@ package io.venation.link.internal.site;
 
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
+import io.venation.link.internal.replica.Listing;
 import io.venation.link.internal.replica.Standing;
 import io.venation.link.internal.wire.Report;
 import java.io.IOException;
@@ -333,9 +334,10 @@ final class ListedStreams {
                     || (seat.listing() == null && list.listings().containsKey(stream.name))) {
                 return;
             }
-            final Listing next = seized.contains(stream.name) && seat.mayTakeOver() ? seat.seize() : seat.propose();
-            if (next != null && !next.equals(seat.listing())) {
-                entries.add(new ListEntry.Update(stream.name, next));
+            final Optional<Listing> next =
+                    seized.contains(stream.name) && seat.mayTakeOver() ? seat.seize() : seat.propose();
+            if (next.isPresent()) {
+                entries.add(new ListEntry.Update(stream.name, next.get()));
             } else if (isRoundDue) {
                 seat.round().ifPresent(entries::add);
             }

@@ -3,6 +3,7 @@ package io.venation.link.internal.site;
 import io.venation.frame.internal.PrintableText;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.arbiter.ArbiterRecord;
+import io.venation.link.internal.replica.Listing;
 import io.venation.link.internal.request.Order;
 import io.venation.link.internal.wire.Report;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.venation.link.internal.site;
 import io.venation.link.internal.arbiter.FormerRecord;
 import io.venation.link.internal.arbiter.FormerRecord.Row;
 import io.venation.link.internal.replica.Claim;
+import io.venation.link.internal.replica.Listing;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

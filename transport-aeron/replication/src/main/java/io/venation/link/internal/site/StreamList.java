@@ -10,6 +10,7 @@ import io.venation.journal.internal.StreamContent;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.read.FrameCursor;
+import io.venation.link.internal.replica.Listing;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;

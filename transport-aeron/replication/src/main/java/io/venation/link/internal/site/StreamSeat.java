@@ -2,42 +2,24 @@ package io.venation.link.internal.site;
 
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
-import io.venation.journal.internal.StreamEpoch;
-import io.venation.journal.internal.Watermark;
+import io.venation.link.internal.replica.Listing;
+import io.venation.link.internal.replica.StreamClaim;
+import io.venation.link.internal.replica.StreamEffect;
+import io.venation.link.internal.replica.StreamEvent;
+import io.venation.link.internal.replica.StreamReplica;
+import io.venation.link.internal.replica.StreamSituation;
 import io.venation.link.internal.wire.PositionChecks;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
 
-/**
- * Derives the set of one stream from that of its group, and decides what the list should say of it.
- *
- * <ol>
- *   <li>The stream acknowledges only in the epoch of a committed {@link Listing}, and only if that admits a directory of each member.
- *   <li>The original awaits a directory, then lets it catch up, and only then admits it. It does that again each time that a site joins.
- *   <li>It awaits an admitted directory until its site has left the set, or until a listing without it is committed.
- *   <li>Only an admitted and intact directory takes the stream over, in an epoch that a committed listing gives it.
- * </ol>
- */
-final class StreamSeat extends Seat {
-
-    /** A joining directory, with the end of the frames and the ticket of the shared positions that can have been acknowledged without it. */
-    private record Debt(long directory, long end, long ticket) {
-        static final long UNKNOWN = Long.MAX_VALUE;
-    }
-
+/** Watches one stream, its peers and the clock, tells the {@link StreamReplica} what it finds, and stores its sets. One thread. */
+final class StreamSeat extends Seat implements StreamClaim {
+    private final StreamReplica replica;
     private final PositionChecks checks;
-
-    /** By the tag of a site. */
-    private final Map<Long, Debt> joining = new TreeMap<>();
-
-    /** By each site that only an older row names: the directory that the writers await for it. */
-    private final Map<Long, Long> restored = new TreeMap<>();
 
     /** Null without a list. */
     private GroupSeat group;
@@ -56,94 +38,60 @@ final class StreamSeat extends Seat {
     /** The last ticket of the shared positions that all awaited directories have confirmed. */
     private long quietTicket;
 
-    private UUID joiningEpoch;
-
     StreamSeat(final StreamContext stream, final ArbiterSettings settings) {
         super(stream, settings);
+        replica = new StreamReplica(settings.minimum());
         checks = PositionChecks.of(control);
     }
 
-    Listing listing() {
+    @Override
+    public GroupSeat group() {
+        return group;
+    }
+
+    @Override
+    public Listing listing() {
         return listing;
     }
 
     @Override
-    public UUID namedEpoch() {
-        return listing == null ? null : listing.epochId();
+    public boolean isCommitted() {
+        return isCommitted;
     }
 
     @Override
-    public boolean isCurrent() {
-        return listing != null && group.isCurrent() && group.has(group.namedEpoch());
+    public Listing lastCommitted() {
+        return lastCommitted;
     }
 
-    @Override
-    public boolean mustYield() {
-        return isCurrent()
-                && (isCommitted || lacksCommittedEpoch())
-                && !has(listing.epochId())
-                && !isChosen()
-                && !overrules();
+    private StreamSituation situation() {
+        final Map<Long, StreamSituation.Progress> progress = new HashMap<>();
+        replica.debts().forEach((site, debt) -> progress.put(site, describe(debt)));
+        return new StreamSituation(
+                state(),
+                tag,
+                durable(),
+                group == null ? null : group.forStreams(),
+                listing,
+                isCommitted,
+                lastCommitted,
+                progress);
     }
 
-    /** A later entry must not hold a rewind up, because its commit can wait until this site leads the stream. */
-    private boolean lacksCommittedEpoch() {
-        return lastCommitted != null
-                && lastCommitted.streamId().equals(streamId())
-                && isNew(lastCommitted.epochId())
-                && !(lastCommitted.directories().size() == 1 && lastCommitted.admits(group.tag, tag))
-                && !lastCommitted.epochId().equals(members().overruled());
+    private StreamSituation.Progress describe(final StreamReplica.Debt debt) {
+        return new StreamSituation.Progress(
+                control.confirmedBy(debt.directory(), epochId()),
+                watch != null && watch.hasAllBefore(debt.directory(), debt.end()),
+                checks.isConfirmedBy(debt.ticket(), debt.directory(), epochId()));
     }
 
-    /** Returns whether the list counts on this directory. Each will do for a stream that has acknowledged nothing. */
-    boolean isAdmitted() {
-        return listing != null && tag != 0 && (listing.isForming() || listing.admits(group.tag, tag));
-    }
-
-    /** Returns whether this site may skip frames that the original has deleted. */
-    boolean mayRestart() {
-        return isCurrent() && !(group.isMember() && listing.admits(group.tag, tag));
+    private StreamEffect step(final StreamEvent event) {
+        return replica.step(event, situation());
     }
 
     /** Returns whether the journal has no frames, and has never had a set. */
     boolean isBlank() {
         return generation() == 0 && control.written() == 0 && control.expectedEnd() == 0;
-    }
-
-    private boolean isListed() {
-        return isAdmitted() && leads() && descentFrom(listing.epochId()) == Descent.SAME;
-    }
-
-    /** Returns whether this site leads the stream as listed, and the group as recorded. */
-    boolean isHeld() {
-        return isListed() && group.isRecorded();
-    }
-
-    /** Returns whether the listing has a new epoch for this directory. */
-    private boolean isChosen() {
-        return listing.directories().size() == 1 && listing.admits(group.tag, tag) && isNew(listing.epochId());
-    }
-
-    /** Returns whether this original has an epoch to list that a promotion has given it. */
-    private boolean succeeds() {
-        return listing != null
-                && leads()
-                && tag != 0
-                && switch (descentFrom(listing.epochId())) {
-                    case SAME -> false;
-                    case ORDERLY, FORCED -> true;
-                    case NONE -> overrules() || isChosen();
-                };
-    }
-
-    /** Returns whether the operator has taken the stream over here, and the list does not show that yet. */
-    boolean isForced() {
-        return succeeds() && control.state().epoch().cause() == StreamEpoch.Cause.TAKE_OVER;
-    }
-
-    /** Returns whether this site leads the listed stream, or only needs a further step for that. */
-    boolean isLed() {
-        return isListed() || succeeds() || (listing != null && isChosen());
     }
 
     /** Returns whether this directory has each acknowledged message of the listed stream, provided that its site is a member. */
@@ -152,17 +100,12 @@ final class StreamSeat extends Seat {
     }
 
     /** Returns the listing with which this site takes the stream over. */
-    Listing seize() {
-        return Listing.of(streamId(), UUID.randomUUID(), listing.end(), group.tag, tag);
+    Optional<Listing> seize() {
+        return listingFor(new StreamEvent.Deserted(UUID.randomUUID()));
     }
 
-    boolean isAwaitingEpoch() {
-        return listing != null && !leads() && isChosen();
-    }
-
-    @Override
-    public boolean isElected() {
-        return isAwaitingEpoch() && isCurrent() && isCommitted && group.isMember();
+    private Optional<Listing> listingFor(final StreamEvent event) {
+        return step(event) instanceof StreamEffect.Propose(Listing next) ? Optional.of(next) : Optional.empty();
     }
 
     @Override
@@ -191,16 +134,7 @@ final class StreamSeat extends Seat {
         isCommitted = isSettled;
         lastCommitted = committed;
         tag = stream.served.peers.own.facts().tag();
-        if (!isHeld() || !epochId().equals(joiningEpoch)) {
-            joining.clear();
-            joiningEpoch = epochId();
-        }
-        if (!joining.isEmpty()) {
-            joining.entrySet()
-                    .removeIf(debt -> group.others().contains(debt.getKey())
-                            ? listing.admits(debt.getKey(), debt.getValue().directory())
-                            : !group.joining().contains(debt.getKey()));
-        }
+        step(new StreamEvent.Turn());
         if (leads() && (looksAtPeers || needsWatch(sites))) {
             watch = watch == null ? new MemberWatch(nowNs) : watch;
             watch.observe(control, stream.served.peers.list(), members().awaited(), nowNs);
@@ -220,7 +154,7 @@ final class StreamSeat extends Seat {
 
     /** Returns whether this stream waits for nothing. */
     boolean isCalm() {
-        return watch == null && joining.isEmpty() && (listing == null ? group == null : round().isEmpty());
+        return watch == null && replica.debts().isEmpty() && (listing == null ? group == null : round().isEmpty());
     }
 
     /** Returns a number that changes with the state, and with each frame or shared position of an original. */
@@ -273,9 +207,10 @@ final class StreamSeat extends Seat {
         }
         // The former directory of a site outside the set does not count, because it would keep the new one from
         // joining.
+        final StreamReplica.Debt debt = replica.debts().get(site);
         final Long directory = group.others().contains(site)
                 ? listing.directories().get(site)
-                : joining.containsKey(site) ? Long.valueOf(joining.get(site).directory()) : null;
+                : debt == null ? null : Long.valueOf(debt.directory());
         if (directory == null || !members().awaited().contains(directory) || !watch.isAwaited(directory)) {
             return 0;
         }
@@ -286,81 +221,28 @@ final class StreamSeat extends Seat {
     boolean hasAdmitted(final long site) {
         return group.others().contains(site)
                 ? listing.directories().containsKey(site)
-                : joining.containsKey(site)
-                        && listing.admits(site, joining.get(site).directory())
-                        && hasCaughtUp(joining.get(site));
+                : replica.isReady(situation(), site);
     }
 
     /** Lets the writers await the directory of a member or of a joining site, if it has nearly caught up and is not admitted. */
     void invite(final long site) {
-        final long directory = directoryOf(site);
-        if (isNear(site)
-                && !(group.others().contains(site) && listing.admits(site, directory))
-                && !(joining.containsKey(site) && joining.get(site).directory() == directory)) {
-            joining.put(site, new Debt(directory, Debt.UNKNOWN, 0));
+        if (isNear(site)) {
+            step(new StreamEvent.Applied(site, directoryOf(site)));
         }
     }
 
-    /** Notes what the invited directories must reach. That comes after the write which awaits them, because a writer reads in the opposite order. */
+    /** Notes what the invited directories must reach. Call it after the write that awaits them. */
     void noteDebts() {
-        joining.replaceAll((_, debt) -> debt.end() == Debt.UNKNOWN && isAwaited(debt.directory())
-                ? new Debt(debt.directory(), Math.max(control.durable(), control.expectedEnd()), checks.ask())
-                : debt);
+        if (replica.needsEnd(this)) {
+            step(new StreamEvent.Awaited(Math.max(control.durable(), control.expectedEnd()), checks.ask()));
+        }
     }
 
-    private boolean isAwaited(final long directory) {
-        return control.state().isSettled && members().awaited().contains(directory);
-    }
-
-    private boolean hasCaughtUp(final Debt debt) {
-        return watch != null
-                && control.confirmedBy(debt.directory(), epochId()) >= Math.max(debt.end(), listing.end())
-                && watch.hasAllBefore(debt.directory(), debt.end())
-                && checks.isConfirmedBy(debt.ticket(), debt.directory(), epochId());
-    }
-
-    /** Returns what the recorded original of the group wants the list to say, apart from a round. Returns null for nothing. */
-    Listing propose() throws IOException {
-        if (listing == null) {
-            final boolean isCreated =
-                    isBlank() || (generation() == 0 && streamId().equals(stream.createdId));
-            return leads()
-                            && tag != 0
-                            && (isCreated || Watermark.isAlone(control.state()) || isUndisputed())
-                            && stream.served.isInPlace()
-                    ? new Listing(
-                            streamId(),
-                            epochId(),
-                            isCreated ? 0 : control.durable(),
-                            isCreated && !group.members().awaited().isEmpty(),
-                            Map.of(group.tag, tag))
-                    : null;
-        }
-        if (succeeds() && descentFrom(listing.epochId()) != Descent.ORDERLY) {
-            return Listing.of(streamId(), epochId(), control.durable(), group.tag, tag);
-        }
-        if (!succeeds() && !(isListed() && (listing.isForming() || !joining.isEmpty()))) {
-            return listing;
-        }
-        final Map<Long, Long> directories = new HashMap<>(listing.directories());
-        directories.keySet().retainAll(group.members().awaited());
-        directories.put(group.tag, tag);
-        joining.forEach((site, debt) -> {
-            if (hasCaughtUp(debt)) {
-                directories.put(site, debt.directory());
-            }
-        });
-        // A request to admit a site can have landed unnoticed.
-        final boolean isForming = listing.isForming()
-                && !directories.keySet().containsAll(group.members().awaited());
-        return succeeds()
-                ? new Listing(
-                        streamId(),
-                        epochId(),
-                        Math.max(listing.end(), control.state().epoch().sequence()),
-                        isForming,
-                        directories)
-                : new Listing(streamId(), listing.epochId(), listing.end(), isForming, directories);
+    /** Returns what the recorded original of the group wants the list to say, if that is news apart from a round. */
+    Optional<Listing> propose() throws IOException {
+        final boolean isNew = isBlank() || (generation() == 0 && streamId().equals(stream.createdId));
+        final Optional<Listing> next = listingFor(new StreamEvent.Idle(isNew, listing == null && isUndisputed()));
+        return listing == null && next.isPresent() && !stream.served.isInPlace() ? Optional.empty() : next;
     }
 
     private boolean isUndisputed() {
@@ -380,73 +262,10 @@ final class StreamSeat extends Seat {
 
     /** Returns the write that gives the writers their set, if one is needed. Any thread can run it. */
     Optional<Step> store(final Members.Health health, final boolean keepsAwaiting) {
-        final SiteState state = control.state();
-        final Members known = ownMembers();
-        final Members set =
-                health.isDeleted() ? known.withSet(0, known.awaited()) : leads() ? setOf(known, keepsAwaiting) : known;
-        final boolean isFormed = listing != null && isCommitted && !listing.isForming();
-        final Members next = new Members(
-                tag,
-                Math.max(generation(), isFormed ? 1 : 0),
-                set.size(),
-                set.awaited(),
-                settings.minimum(),
-                isListed() ? null : known.overruled(),
-                health);
-        final boolean endsAlone = Watermark.isAlone(state)
-                && isHeld()
-                && isCommitted
-                && group.isSole()
-                && !Watermark.isAlone(group.control.state());
-        return tag != 0 && (endsAlone || !next.equals(state.members))
-                ? Optional.of(() -> write(state.epoch().id(), next, endsAlone))
+        final StreamSituation now = situation();
+        return replica.step(new StreamEvent.Settle(health, keepsAwaiting), now)
+                        instanceof StreamEffect.Store(Members next, boolean endsAlone)
+                ? Optional.of(() -> write(now.epochId(), next, endsAlone))
                 : Optional.empty();
-    }
-
-    private Members setOf(final Members known, final boolean keepsAwaiting) {
-        if (group != null && group.isCurrent() && !(group.isMember() && (listing == null || isListed()))) {
-            return known.withSet(0, known.awaited());
-        }
-        if (listing == null || !group.leads() || (group.isCurrent() && !group.isRecorded())) {
-            return known;
-        }
-        if (!group.isCurrent()) {
-            return withRestored(known);
-        }
-        restored.clear();
-        final List<Long> awaited = new ArrayList<>(isCommitted && !keepsAwaiting ? List.of() : known.awaited());
-        joining.values().forEach(debt -> awaited.add(debt.directory()));
-        listing.directories().forEach((site, directory) -> {
-            if (group.others().contains(site)
-                    || (group.members().awaited().contains(site)
-                            && known.awaited().contains(directory))) {
-                awaited.add(directory);
-            }
-        });
-        final int size = group.members().size();
-        final boolean isFormed =
-                !listing.isForming() && listing.directories().keySet().containsAll(group.others());
-        if (!isCommitted || !(isFormed || size < settings.minimum())) {
-            return known.withSet(isFormed ? Math.min(size, known.size()) : 0, awaited);
-        }
-        return known.withSet(size, awaited);
-    }
-
-    /** A member of an older row can take over until that row is removed. */
-    private Members withRestored(final Members known) {
-        final List<Long> awaited = new ArrayList<>(known.awaited());
-        for (final long site : List.copyOf(restored.keySet())) {
-            if (!group.members().awaited().contains(site)) {
-                awaited.remove(restored.remove(site));
-            }
-        }
-        for (final long site : group.others()) {
-            final long directory = listing.directories().getOrDefault(site, site);
-            if (!awaited.contains(directory)) {
-                restored.put(site, directory);
-                awaited.add(directory);
-            }
-        }
-        return known.withSet(known.size(), awaited);
     }
 }

@@ -3,6 +3,7 @@ package io.venation.link.internal.site;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.venation.link.internal.replica.Listing;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;

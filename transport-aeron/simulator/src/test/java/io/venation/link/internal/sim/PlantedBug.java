@@ -23,8 +23,9 @@ import java.util.stream.Stream;
 final class PlantedBug extends ClassLoader {
     private static final int SEED_COUNT = 2_000;
 
-    /** It would stop some bugs before the audit, which must find them by their effects. */
-    private static final String INVARIANTS = "io.venation.link.internal.replica.GroupInvariants";
+    /** They would stop some bugs before the audit, which must find them by their effects. */
+    private static final Set<String> INVARIANTS = Set.of(
+            "io.venation.link.internal.replica.GroupInvariants", "io.venation.link.internal.replica.StreamInvariants");
 
     private final String className;
     private final String method;
@@ -103,7 +104,7 @@ final class PlantedBug extends ClassLoader {
             byte[] bytes = in.readAllBytes();
             if (name.equals(className)) {
                 bytes = plant(bytes, method, body.andThen(_ -> isPlanted = true));
-            } else if (name.equals(INVARIANTS)) {
+            } else if (INVARIANTS.contains(name)) {
                 bytes = plant(bytes, "check(", CodeBuilder::return_);
             }
             return defineClass(name, bytes, 0, bytes.length);

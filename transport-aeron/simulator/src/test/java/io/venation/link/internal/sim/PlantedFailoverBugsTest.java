@@ -16,7 +16,7 @@ final class PlantedFailoverBugsTest {
     @CsvSource({
         "replica.GroupReplica, mayStopAwaiting(, 2203",
         "replica.GroupClaim, isMember(, 1696",
-        "site.StreamSeat, hasCaughtUp(, 3832"
+        "replica.StreamReplica, hasCaughtUp(, 3832"
     })
     void shouldFindConditionThatAlwaysHolds(final String type, final String method, final long seed)
             throws ReflectiveOperationException {

@@ -1,4 +1,4 @@
-package io.venation.link.internal.site;
+package io.venation.link.internal.replica;
 
 import java.util.Collections;
 import java.util.Map;
@@ -7,28 +7,33 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * What the {@link StreamList} says of one stream that has an arbiter.
+ * What the list of the streams says of one stream that has an arbiter.
  *
  * @param epochId     the only one in which the stream acknowledges, apart from its continuations.
  * @param end         the set has had the frames before it.
  * @param isForming   whether the stream is new, and has acknowledged nothing.
  * @param directories the admitted ones, by the tag of their site. While that site is a member, its directory has each acknowledged message.
  */
-record Listing(UUID streamId, UUID epochId, long end, boolean isForming, Map<Long, Long> directories) {
-    Listing {
+public record Listing(UUID streamId, UUID epochId, long end, boolean isForming, Map<Long, Long> directories) {
+    public Listing {
         directories = Collections.unmodifiableMap(new TreeMap<>(directories));
     }
 
     /** Returns the listing of a stream that only one directory has. */
-    static Listing of(final UUID streamId, final UUID epochId, final long end, final long site, final long directory) {
+    public static Listing of(
+            final UUID streamId, final UUID epochId, final long end, final long site, final long directory) {
         return new Listing(streamId, epochId, end, false, Map.of(site, directory));
     }
 
-    boolean admits(final long site, final long directory) {
+    public boolean admits(final long site, final long directory) {
         return Objects.equals(directories.get(site), directory);
     }
 
-    Listing reaching(final UUID nextEpochId, final long nextEnd) {
+    boolean admitsOnly(final long site, final long directory) {
+        return directories.size() == 1 && admits(site, directory);
+    }
+
+    public Listing reaching(final UUID nextEpochId, final long nextEnd) {
         return new Listing(streamId, nextEpochId, nextEnd, isForming, directories);
     }
 }
