@@ -189,6 +189,8 @@ final class OpenSegments implements AutoCloseable {
 
     private void force(final JournalSegment segment, final long from, final long end) throws IOException {
         boolean isDurable = false;
+        // Without the lock file, a reader forces too. The system may tell only that reader of a failure.
+        hasFailed |= control.hints.hasFailedForce();
         try {
             if (hasFailed && displaced == null) {
                 rewrite(segment, from, end);
@@ -210,7 +212,7 @@ final class OpenSegments implements AutoCloseable {
             }
             forcedBytes = bytes;
             isDurable = true;
-            if (hasFailed) {
+            if (hasFailed && pending.isEmpty()) {
                 control.hints.hasFailedForce(false);
             }
         } finally {
