@@ -50,6 +50,7 @@ final class RecordCheck {
         }
         if (record.former() != null) {
             return "its record is from an earlier release. Upgrade and start the original, which converts it."
+                    + " If that site is lost and no other takes over, choose one: venation link promote --force PARENT."
                     + " If the record belongs to another link, choose another path in --arbiter";
         }
         if (record.row() != null && isNowhere(StreamList.NAME, record.row().link())) {

@@ -208,6 +208,8 @@ abstract class Program implements Trust, Turns {
                 if (line.equals("this site can continue")) {
                     host.advice.removeIf(
                             former -> former.startsWith("this site cannot") && former.contains(Operator.FORCE_ALL));
+                } else if (line.equals("the arbiter works again")) {
+                    host.advice.removeIf(former -> former.contains("its record is from an earlier release"));
                 }
                 host.advice.add(line);
                 world.siteAudit.onAdvice(host, line);

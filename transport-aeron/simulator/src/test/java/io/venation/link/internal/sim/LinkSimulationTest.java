@@ -340,6 +340,16 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldAdviseForceIfTheOriginalOfAFormerRecordIsLost() {
+        assertNull(runWithAllKinds(660_109_005_302_453L).failure());
+    }
+
+    @Test
+    void shouldWriteFramesAgainAfterAReadersForceHasFailed() {
+        assertNull(runWithAllKinds(660_109_005_306_438L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
