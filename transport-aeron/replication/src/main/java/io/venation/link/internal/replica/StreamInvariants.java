@@ -10,7 +10,8 @@ final class StreamInvariants {
     static void check(final StreamSituation now, final StreamEffect effect) {
         final String broken = switch (effect) {
             case StreamEffect.None() -> "";
-            case StreamEffect.Store store -> ofSet(now, store.members());
+            case StreamEffect.Store(Members next, boolean endsAlone) ->
+                endsAlone && next.size() == 0 ? "a stream stays alone until it has a recorded set" : ofSet(now, next);
             case StreamEffect.Propose(Listing listing) -> ofListing(now, listing);
         };
         if (!broken.isEmpty()) {

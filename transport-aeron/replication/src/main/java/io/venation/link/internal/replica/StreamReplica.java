@@ -189,6 +189,7 @@ public final class StreamReplica {
                 now.isListed() ? null : known.overruled(),
                 health);
         final boolean endsAlone = Watermark.isAlone(now.state())
+                && next.size() > 0
                 && now.isHeld()
                 && now.isCommitted()
                 && now.group().isSole()

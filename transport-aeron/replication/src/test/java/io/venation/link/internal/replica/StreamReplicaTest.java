@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.journal.internal.Members;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.arbiter.ArbiterRecord.Row;
 import io.venation.link.internal.arbiter.Generations;
 import io.venation.link.internal.write.Originals;
@@ -119,6 +120,19 @@ final class StreamReplicaTest {
 
         isCommitted = true;
         assertEquals(List.of(NEW_DIRECTORY), settle().awaited());
+    }
+
+    @Test
+    void shouldStayAloneUntilANewStreamHasItsSet() {
+        final StreamEvent settle = new StreamEvent.Settle(Members.NONE.health(), false);
+        others = List.of();
+        list.watermark = 0;
+        state.watermark = Watermark.ALL;
+        listing = new Listing(state.streamId(), state.epoch().id(), 0, true, ALONE);
+        assertFalse(assertInstanceOf(StreamEffect.Store.class, step(settle)).endsAlone());
+
+        listing = propose();
+        assertTrue(assertInstanceOf(StreamEffect.Store.class, step(settle)).endsAlone());
     }
 
     @Test

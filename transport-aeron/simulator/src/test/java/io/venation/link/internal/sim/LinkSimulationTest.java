@@ -350,6 +350,11 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldStayAloneUntilANewStreamHasItsSet() {
+        assertNull(runWithAllKinds(660_109_005_405_645L).failure());
+    }
+
+    @Test
     void shouldOverruleARecordOfVersionOneByForce() {
         assertNull(run(650_108_000_088_176L).failure());
     }
