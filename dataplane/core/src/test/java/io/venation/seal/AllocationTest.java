@@ -49,7 +49,7 @@ class AllocationTest {
 
     /**
      * The JIT compiler removes the objects of the Vector API only from methods that it inlines, and earlier tests in the
-     * same JVM change what it inlines.
+     * same JVM change what it inlines. With {@code -Xbatch}, the load of the machine does not change the order of the compilations.
      */
     @Test
     @Tag("slow")
@@ -58,6 +58,7 @@ class AllocationTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@" + Path.of(System.getProperty("venation.root"), ".config", "jvm.options"),
                 "@" + Path.of(System.getProperty("venation.root"), ".config", "command.options"),
+                "-Xbatch",
                 "-cp",
                 System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                 VectorKernels.class.getName());
