@@ -189,7 +189,7 @@ final class OpenSegments implements AutoCloseable {
 
     private void force(final JournalSegment segment, final long from, final long end) throws IOException {
         boolean isDurable = false;
-        // Without the lock file, a reader forces too. The system may tell only that reader of a failure.
+        // If the lock file is deleted, readers force the segments too, and only they may learn of a failure.
         hasFailed |= control.hints.hasFailedForce();
         try {
             if (hasFailed && displaced == null) {

@@ -115,7 +115,7 @@ public final class Site implements AutoCloseable {
         @Override
         public void onOpened(final String name) {
             final Log log = logs.get(name);
-            if (log != null) { // otherwise `log` awaits a turn
+            if (log != null) { // a log that is opened later finds the journal in its first turn
                 log.keeper.wake();
             }
         }

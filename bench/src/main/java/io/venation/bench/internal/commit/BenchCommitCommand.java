@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
             "To judge a disk in half a minute, run: venation bench commit --quick --dir DIR"
         })
 public final class BenchCommitCommand extends RoundsCommand {
-    /** On two cores, the compilers of both sites need this time. Until then, a commit takes up to twice as long. */
+    /** On two cores, the compilers of both sites need at least this time. Until then, a commit takes up to twice as long. */
     private static final int WARM_UP_SECONDS = 20;
 
     private static final int QUICK_WARM_UP_SECONDS = 10;
