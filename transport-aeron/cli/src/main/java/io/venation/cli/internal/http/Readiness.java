@@ -21,7 +21,8 @@ import java.util.concurrent.TimeUnit;
  * </ul>
  *
  * <p>A copy of a busy stream never has the last frame. So each <i>round</i> notes the ends at the peers, and lasts until this site has
- * reached them, or for {@link #LAG_NS}. The answer changes when two rounds agree. One thread.
+ * reached them, or for {@link #LAG_NS}. A ready site that the set has dropped gets no such time. The answer changes when two rounds agree.
+ * One thread.
  */
 final class Readiness {
     static final String STARTING = "the link starts";
@@ -57,6 +58,9 @@ final class Readiness {
     private long obstacleNs;
     private boolean hasLastRoundPassed;
     private boolean hasBeenReady;
+    /** Whether the site was an original or in the set when a round has last passed. */
+    private boolean hasHadPlace;
+
     private String problem = STARTING;
 
     Readiness(final long nowNs) {
@@ -67,21 +71,19 @@ final class Readiness {
 
     /** Returns why the site is not ready, without the name of a stream or a peer; or an empty text. */
     String update(final SiteView site, final long nowNs) {
-        if (nowNs - updatedNs >= PAUSE_NS
-                && problem.isEmpty()
-                && site.streams().values().stream().noneMatch(Readiness::isOriginal)) {
+        final boolean leads = site.streams().values().stream().anyMatch(Readiness::isOriginal);
+        if (nowNs - updatedNs >= PAUSE_NS && problem.isEmpty() && !leads) {
             problem = BEHIND;
             hasLastRoundPassed = false;
         }
         updatedNs = nowNs;
         final Obstacle lag = findLag(site);
-        if (lag != null && nowNs - roundNs < LAG_NS) {
+        final boolean hasPlace = leads || site.membership() == SiteView.Membership.COMPLETE;
+        final boolean isDropped = problem.isEmpty() && hasHadPlace && !hasPlace;
+        if (lag != null && nowNs - roundNs < LAG_NS && !isDropped) {
             return problem;
         }
-        final Obstacle next =
-                problem.isEmpty() && site.streams().values().stream().anyMatch(Readiness::isOriginal)
-                        ? null
-                        : lag != null ? lag : findOther(site, nowNs);
+        final Obstacle next = problem.isEmpty() && leads ? null : lag != null ? lag : findOther(site, nowNs);
         if (!Objects.equals(next, obstacle)) {
             obstacle = next;
             obstacleNs = nowNs;
@@ -92,6 +94,7 @@ final class Readiness {
             hasBeenReady |= passes;
         }
         hasLastRoundPassed = passes;
+        hasHadPlace = passes ? hasPlace : hasHadPlace;
         beginRound(site, nowNs);
         return problem;
     }

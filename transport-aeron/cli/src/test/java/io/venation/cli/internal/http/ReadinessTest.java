@@ -83,6 +83,28 @@ final class ReadinessTest {
     }
 
     @Test
+    void shouldNotStayReadyWhileAReplacedOriginalCatchesUp() {
+        set(original(10), copy(10), copy(10));
+        assertEquals(READY, after(4));
+        set(original(10), report(SECOND, false, 50), report(SECOND, true, 50));
+        membership = Membership.INCOMPLETE;
+        assertEquals(READY, after(1));
+        own.put(STREAM, report(SECOND, true, 11));
+        assertEquals(Readiness.BEHIND, after(2));
+    }
+
+    @Test
+    void shouldAcceptASmallLagOfACopyThatTheSetNeverAdmits() {
+        set(copy(3), original(3), copy(3));
+        membership = Membership.INCOMPLETE;
+        assertEquals(READY, after(40));
+        for (int end = 4; end < 20; end++) {
+            set(copy(Math.max(3, end - 3)), original(end), copy(end));
+            assertEquals(READY, after(1), "end=" + end);
+        }
+    }
+
+    @Test
     void shouldNotWaitForPeersWithoutAnyStream() {
         assertEquals(READY, after(2));
     }
