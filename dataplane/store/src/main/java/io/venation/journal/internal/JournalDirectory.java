@@ -11,6 +11,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -35,7 +36,7 @@ public final class JournalDirectory {
         if (!Files.exists(directory)) {
             return false;
         }
-        if (!Files.isDirectory(directory)) {
+        if (!Files.readAttributes(directory, BasicFileAttributes.class).isDirectory()) { // it throws for a dead disk
             throw new StoreException(directory, "is not a directory. Choose another one for the journal");
         }
         if (SegmentFiles.list(directory).length > 0 || hasOnlyState(directory)) {

@@ -131,11 +131,15 @@ final class OrderCalls implements AutoCloseable {
         if (outcome.isPresent() || nowNs - waiting.deadlineNs >= 0) {
             waiting.isAnswered = true;
             waiting.call.answer(
-                    outcome.isPresent()
-                            ? new Answer.Done(outcome.get())
-                            : new Answer.Refused(
-                                    delay(waiting.order) + ". The output of `venation link run` has the details"));
+                    outcome.isPresent() ? new Answer.Done(outcome.get()) : new Answer.Refused(refusal(waiting.order)));
         }
+    }
+
+    private String refusal(final Order order) {
+        return delay(order)
+                + (stream.error().isEmpty()
+                        ? ". The output of `venation link run` has the details"
+                        : ". The likely cause is this error at this site: " + stream.error());
     }
 
     private String delay(final Order order) {

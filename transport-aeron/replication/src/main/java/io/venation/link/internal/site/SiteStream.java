@@ -216,7 +216,7 @@ final class SiteStream extends StreamContext implements AutoCloseable {
         } catch (final IOException | UncheckedIOException e) {
             final IOException cause =
                     e instanceof final UncheckedIOException wrapper ? wrapper.getCause() : (IOException) e;
-            logOnce(FileErrors.describe(directory, cause));
+            onError(cause);
             roles.onFailure(FileCommitter.reason(cause), site.env.clock().nanoTime());
             if (served == null) {
                 publish(Report.Kind.UNKNOWN, null, false, "");

@@ -35,6 +35,9 @@ abstract class StreamContext {
     /** Of the stream that this site has created since its start, or null. */
     UUID createdId;
 
+    /** The last error of the disk since {@link #logAgain}, or an empty text. */
+    private String error = "";
+
     private final Set<String> logged = new HashSet<>();
 
     /** Tells new reports from old ones. The site puts it into its reports, and its peers repeat it in theirs. */
@@ -118,6 +121,17 @@ abstract class StreamContext {
 
     final void logAgain() {
         logged.clear();
+        error = "";
+    }
+
+    /** Logs an error of the disk once, and keeps it for the commands that wait. */
+    final void onError(final Exception cause) {
+        error = FileErrors.describe(directory, cause);
+        logOnce(error);
+    }
+
+    final String error() {
+        return error;
     }
 
     /** Logs the error of a step, so that one disk stops no other stream. */
@@ -125,7 +139,7 @@ abstract class StreamContext {
         try {
             step.run();
         } catch (final IOException | UncheckedIOException e) {
-            logOnce(FileErrors.describe(directory, e));
+            onError(e);
         }
     }
 
