@@ -263,7 +263,8 @@ public record StreamStatus(
                     + members.health().problem());
         }
         if (members.health().isPaused()) {
-            warnings.add("automatic failover is paused. To end that: venation link arbiter URL --resume");
+            warnings.add(
+                    "automatic failover is paused, so no site replaces a lost original. To end that: venation link arbiter URL --resume");
         }
         if (state.isDeleted()) {
             warnings.add(
@@ -271,13 +272,13 @@ public record StreamStatus(
         } else if (!state.role().leads()) {
             if (!members.health().isMember()) {
                 warnings.add(
-                        "this site is not in the in-sync set, so it cannot take over. It joins when it has caught up, if it has the permission to promote");
+                        "this site is not in the in-sync set, so it cannot take over. To join, it must catch up and have the permission to promote, and a running original must record it at the arbiter");
             }
         } else if (members.size() == 0 && !Watermark.isAlone(state)) {
             warnings.add(
                     members.generation() == 0 && members.health().isMember()
                             ? "the in-sync set has not confirmed this new stream, so it acknowledges nothing as in-sync. It needs the arbiter, and each site that --min-in-sync requires"
-                            : "the arbiter does not name this site as the original, so it acknowledges nothing as in-sync. It needs the arbiter, and an answer of each peer if the record is new. If a peer is lost: venation link promote --force --alone");
+                            : "the arbiter does not name this site as the original, so it acknowledges nothing as in-sync. Another site can have taken over, and can have acknowledged messages that this one lacks. Start the arbiter and the other sites. Only if one of them is lost for good and no site becomes the original, give such messages up: venation link promote --force --alone");
         } else if (!members.health().isMember() && !Watermark.isAlone(state)) {
             warnings.add(
                     "the arbiter has lost the record of this stream, so the in-sync set cannot change, and no site takes over. This site records it again when each peer has answered. If a peer is lost: venation link promote --force --alone");

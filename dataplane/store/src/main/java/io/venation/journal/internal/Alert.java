@@ -68,9 +68,10 @@ public enum Alert {
                         " does not have the same arbiter or the same --together as this site, so their streams do not move together. Give all sites the same path in --arbiter, or --together";
                     case DRILL ->
                         " is in a drill, so it copies and confirms nothing. To end the drill, give that site a new directory";
-                    case OTHER_STREAM -> " has another stream with this name. Give one of the sites a new directory";
+                    case OTHER_STREAM ->
+                        " has another stream with this name. If that lasts, give one of the sites a new directory";
                     case NEEDS_REWIND ->
-                        " has taken the stream over, and lacks frames of this site. To move them to a separate journal and follow, run `venation link rewind` here, or start the link with --rewind. With an arbiter, the site does that by itself as soon as the record names that epoch";
+                        " is in a later epoch, which lacks frames of this site. To move them to a separate journal and follow, run `venation link rewind` here, or start the link with --rewind. With an arbiter, the site does that by itself as soon as the record names that epoch";
                 };
     }
 }

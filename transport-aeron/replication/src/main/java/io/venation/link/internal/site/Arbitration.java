@@ -126,6 +126,11 @@ final class Arbitration extends Together {
     }
 
     @Override
+    public boolean isReplaced() {
+        return client.problem().isEmpty() && seat() != null && seat().mustYield();
+    }
+
+    @Override
     public Optional<Reply> promoteList(final boolean byForce) {
         isForced |= byForce;
         return super.promoteList(byForce);

@@ -77,7 +77,7 @@ final class Calls implements AutoCloseable {
     private Answer continueAlone() throws IOException {
         final JournalControl control = stream.served.control;
         final Optional<String> refusal = control.state().isWritable()
-                ? OneDisk.refusal(control.state())
+                ? OneDisk.refusal(control.state(), stream.site.group.isReplaced())
                 : Optional.of("is not the original. See: venation link status " + stream.directory);
         if (refusal.isPresent()) {
             return new Answer.Refused(refusal.get());

@@ -34,6 +34,11 @@ interface Group {
         return Optional.empty();
     }
 
+    /** Returns whether a working arbiter names the epoch of another original, which this site has not followed. */
+    default boolean isReplaced() {
+        return false;
+    }
+
     /** Begins to move that list to this site, which a promotion of another stream does first. Returns nothing without one. */
     default Optional<Reply> promoteList(final boolean isForced) {
         return Optional.empty();

@@ -40,7 +40,13 @@ public final class OneDisk {
     }
 
     /** Returns why a running site would end {@code --alone} at once and without an effect. */
-    static Optional<String> refusal(final SiteState state) {
+    static Optional<String> refusal(final SiteState state, final boolean isReplaced) {
+        if (hasMinimum(state) && isReplaced) {
+            return Optional.of(
+                    "--alone has no effect, because the arbiter works. It names another original, which can have"
+                            + " acknowledged messages that this site lacks. Start the other sites. Only if they are lost for good,"
+                            + " give those messages up: start this site with --min-in-sync 1, and promote it with --force");
+        }
         return hasMinimum(state) && state.members.health().problem().isEmpty() && !lacksRecord(state)
                 ? Optional.of("--alone has no effect, because the arbiter works and the site runs with --min-in-sync "
                         + state.members.minimum() + ". " + RESTART + ". To take the stream over, leave out --alone")

@@ -73,7 +73,8 @@ final class PromotionCall implements AutoCloseable {
                     .ifPresent(reason -> end(new Answer.Refused("is not promoted: " + reason)));
         }
         if (request.isAlone()) {
-            OneDisk.refusal(control.state()).ifPresent(reason -> end(new Answer.Refused(reason)));
+            OneDisk.refusal(control.state(), stream.site.group.isReplaced())
+                    .ifPresent(reason -> end(new Answer.Refused(reason)));
         }
     }
 

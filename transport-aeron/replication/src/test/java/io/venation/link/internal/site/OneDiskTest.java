@@ -24,10 +24,10 @@ final class OneDiskTest {
 
     @Test
     void shouldRefuseOnlyWhatHasNoEffect() {
-        assertTrue(OneDisk.refusal(original(1, 2, "")).orElseThrow().contains("--min-in-sync 1"));
-        assertTrue(OneDisk.refusal(original(1, 2, "Connection refused")).isEmpty());
-        assertTrue(OneDisk.refusal(original(0, 2, "")).isEmpty());
-        assertTrue(OneDisk.refusal(original(2, 1, "")).isEmpty());
+        assertTrue(OneDisk.refusal(original(1, 2, ""), false).orElseThrow().contains("--min-in-sync 1"));
+        assertTrue(OneDisk.refusal(original(1, 2, "Connection refused"), false).isEmpty());
+        assertTrue(OneDisk.refusal(original(0, 2, ""), false).isEmpty());
+        assertTrue(OneDisk.refusal(original(2, 1, ""), false).isEmpty());
     }
 
     @Test

@@ -209,6 +209,30 @@ final class AutomaticFailoverTest {
     }
 
     @Test
+    void shouldNotLetAReplacedOriginalContinueAloneBelowTheMinimum() throws Exception {
+        try (Etcd etcd = new Etcd(folder.resolve("etcd"), false)) {
+            try (Forked b = start("b", etcd)) {
+                try (Forked a = start("a", etcd)) {
+                    createStreams(a, b);
+                    a.process().destroyForcibly().waitFor();
+                }
+                b.waitFor(() -> leads("b", 1));
+                write("b", "acknowledged");
+                b.process().destroyForcibly().waitFor();
+            }
+            try (Forked a = start("a", " --min-in-sync 2 --arbiter " + etcd.url())) {
+                a.waitFor(() -> a.err().contains("does not take over"));
+                assertContains("can have acknowledged messages", at("a/orders").out("status"));
+                assertContains("It names another original", at("a").error("promote --force --alone"));
+                try (Forked b = start("b", etcd)) {
+                    b.waitFor(() -> leads("b", 2) && isMember("a"));
+                    a.waitFor(() -> at("a/orders").out("read").equals("acknowledged\n"));
+                }
+            }
+        }
+    }
+
+    @Test
     void shouldRemoveARestoredRecordThatNamesADroppedMember() throws Exception {
         try (Etcd etcd = new Etcd(folder.resolve("etcd"), false);
                 Arbiter arbiter = new EtcdArbiter(Failover.of(URI.create(etcd.url()), null));
