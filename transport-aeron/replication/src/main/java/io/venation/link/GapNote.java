@@ -26,7 +26,7 @@ public record GapNote(long number, long timeMs, boolean isCertain, String text) 
      * @throws IOException if the disk fails.
      */
     public static List<GapNote> list(final Path directory, final JournalControl control) throws IOException {
-        return NoteSearch.of(directory).list(control);
+        return NoteSearch.of(directory).list(directory, control);
     }
 
     /** Returns the note as one line for people. */

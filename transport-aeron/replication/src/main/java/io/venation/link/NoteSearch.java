@@ -11,6 +11,7 @@ import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.NoteLayout;
 import io.venation.receipt.internal.ReceiptLayout;
 import java.io.IOException;
+import java.nio.file.FileSystem;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.UUID;
+import java.util.WeakHashMap;
 
 /**
  * Finds the notes of a journal by the lengths in its receipts. It needs no stored index.
@@ -26,24 +28,24 @@ import java.util.UUID;
  */
 final class NoteSearch {
     private static final int DIRECTORY_LIMIT = 4_096;
-    private static final SequencedMap<Path, NoteSearch> BY_DIRECTORY = new LinkedHashMap<>(16, 0.75f, true);
+    /** Has no {@link Path}, because that would keep its file system, and so the content of a simulated disk. */
+    private static final Map<FileSystem, SequencedMap<String, NoteSearch>> BY_DIRECTORY = new WeakHashMap<>();
 
     /** Identifies the content of a segment. */
     private record Version(UUID streamId, long generation, long first, long end, long modifiedMs) {}
 
-    private final Path directory;
     private Map<Version, List<GapNote>> cache = Map.of();
 
-    private NoteSearch(final Path directory) {
-        this.directory = directory;
-    }
+    private NoteSearch() {}
 
     /** Returns the search that all threads of the process share. */
     static synchronized NoteSearch of(final Path directory) {
-        if (BY_DIRECTORY.size() > DIRECTORY_LIMIT) {
-            BY_DIRECTORY.pollFirstEntry();
+        final SequencedMap<String, NoteSearch> searches =
+                BY_DIRECTORY.computeIfAbsent(directory.getFileSystem(), _ -> new LinkedHashMap<>(16, 0.75f, true));
+        if (searches.size() > DIRECTORY_LIMIT) {
+            searches.pollFirstEntry();
         }
-        return BY_DIRECTORY.computeIfAbsent(directory, NoteSearch::new);
+        return searches.computeIfAbsent(directory.toString(), _ -> new NoteSearch());
     }
 
     /** Decodes a frame that is a note. */
@@ -56,7 +58,7 @@ final class NoteSearch {
     }
 
     /** Implements {@link GapNote#list}. */
-    synchronized List<GapNote> list(final JournalControl control) throws IOException {
+    synchronized List<GapNote> list(final Path directory, final JournalControl control) throws IOException {
         if (control.content() != StreamContent.MESSAGES) {
             return List.of();
         }
