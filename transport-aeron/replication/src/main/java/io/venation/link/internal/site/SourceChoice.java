@@ -176,7 +176,8 @@ final class SourceChoice {
                         && (other.journal() == null
                                 || other.journal().streamId().equals(drill.streamId())));
         if (!isOnly) {
-            stream.logOnce(link.name() + " is in a drill, so this site waits for the stream of its other peers");
+            stream.logOnce(link.name() + " is in a drill, so this site waits for the stream of its other peers."
+                    + " To copy the drill, start the link without the lost ones as a --peer");
         }
         return isOnly;
     }
