@@ -333,12 +333,22 @@ final class Audit {
             // ones.
             if (reign.safe != null
                     && !stream.contains(reign.safe)
-                    && !(hasGap && reign.safe.frameEnd <= last.reign.host.holdings.state.first)) {
+                    && !(hasGap && reign.safe.frameEnd <= last.reign.host.holdings.state.first)
+                    && !(hasGap && wasOnlyOnDamagedDisk(reign.safe))) {
                 world.fail(reign.safe + " was acknowledged by all sites, and is lost");
             }
             if (reign.mayLackMessages) {
                 break;
             }
         }
+    }
+
+    /** The operator can retire the last intact site that has a message, before a new site has copied it. */
+    private boolean wasOnlyOnDamagedDisk(final Message message) {
+        final List<Holdings> holders = world.hosts.stream()
+                .map(host -> host.holdings)
+                .filter(site -> wasDurable(site, message))
+                .toList();
+        return holders.size() == 1 && holders.getFirst().isDamaged;
     }
 }

@@ -175,6 +175,8 @@ final class Fleet {
         site.consumer.inherit(from.holdings.consumer);
         world.roles.read(host);
 
+        site.heldFrom = from.holdings.heldFrom;
+        site.heldNumber = from.holdings.heldNumber;
         site.rescan();
         from.holdings.rescan();
         world.audit.onCopiedDirectory(site, from.holdings);
@@ -311,8 +313,9 @@ final class Fleet {
             stopClone();
         }
         for (final Host host : world.hosts) {
-            host.alsoListed.removeIf(
-                    peer -> !peer.equals(host) && (host.advises("--restart waits") || host.advises("--create waits")));
+            host.alsoListed.removeIf(peer -> !peer.equals(host)
+                    && Stream.of("--restart waits", "--create waits", "To copy the drill")
+                            .anyMatch(host::advises));
         }
     }
 }

@@ -11,7 +11,11 @@ import java.lang.classfile.CodeBuilder;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
@@ -40,6 +44,37 @@ final class LinkSimulationTest {
     @Test
     void shouldKeepGuaranteesAndRepeatRuns() {
         runAll(LongStream.range(0, QUICK_SEED_COUNT));
+    }
+
+    /** A run has about 1.5 MB, so thousands of them would fill the heap. This one lists the gap notes, which have a cache. */
+    @Test
+    void shouldLeaveNothingOfARunInMemory() {
+        final Reference<?> trace = runWithTrace(13);
+        System.gc();
+        assertTrue(trace.refersTo(null));
+    }
+
+    private static Reference<?> runWithTrace(final long seed) {
+        final List<String> lines = new ArrayList<>();
+        LinkSimulation.run(seed, EnumSet.allOf(LinkFault.class), lines::add);
+        return new WeakReference<>(lines);
+    }
+
+    /** The original loses its segments after the retirement of its only copy. The new sites have never had those frames. */
+    @Test
+    void shouldContinueAfterAGapWhenTheLastIntactCopyWasRetired() {
+        assertNull(runWithAllKinds(660_110_005_124_140L).failure());
+    }
+
+    @Test
+    void shouldNotHoldMessagesAtACloneThatHadExpiredAtItsSite() {
+        assertNull(runWithAllKinds(660_110_005_124_167L).failure());
+    }
+
+    /** The original has lost its directory, and its only other peer is retired. */
+    @Test
+    void shouldTellAnEmptySiteHowToCopyADrill() {
+        assertNull(runWithAllKinds(660_110_005_127_554L).failure());
     }
 
     /** The last report of the new original is from before its take-over, and its connection has not timed out yet. */
