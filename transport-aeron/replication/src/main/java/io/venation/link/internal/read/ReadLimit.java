@@ -16,21 +16,26 @@ import java.util.concurrent.TimeUnit;
  * Decides where a reader stops: at the {@link Watermark}, unless it asks for all stored frames. A copy that no link has given an id
  * never gets a watermark, so all its frames count. Such a copy is a saved tail, or a journal of the first releases.
  *
- * <p>One thread. Allocates nothing.
+ * <p>One thread. Allocates only when the state of a copy without an id changes.
  */
 public final class ReadLimit {
     /** A futex knows neither of an interrupt nor of a close. */
     private static final long LONGEST_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private final Path directory;
     private final JournalControl control;
-    private final boolean hadId;
+    private boolean hasId;
+    /** Of the state, when the reader has last looked for the id. */
+    private long commit;
 
     private boolean readsUnacknowledged;
     private boolean readsOnlyDurable;
 
     ReadLimit(final Path directory, final JournalControl control) {
+        this.directory = directory;
         this.control = control;
-        hadId = OwnSite.exists(directory);
+        commit = control.state().commit;
+        hasId = OwnSite.exists(directory);
     }
 
     /** Returns the sequence after the frames that the reader may deliver. */
@@ -40,7 +45,17 @@ public final class ReadLimit {
     }
 
     private boolean stopsAtWatermark() {
-        return !readsUnacknowledged && (hadId || !control.isCopy() || control.get(Gauge.SITE_CHANGES) != 0);
+        return !readsUnacknowledged && (!control.isCopy() || hasId());
+    }
+
+    /** Damage can reset the count in the control file, so each change of the state is a reason to look again. */
+    private boolean hasId() {
+        if (!hasId) {
+            final long known = commit;
+            commit = control.state().commit;
+            hasId = control.get(Gauge.SITE_CHANGES) != 0 || (commit != known && OwnSite.exists(directory));
+        }
+        return hasId;
     }
 
     /** Returns the same end without regard to the watermark. */
