@@ -88,7 +88,7 @@ final class PromoteProgram extends Program {
                 && isAudited()
                 && result.isChanged()
                 && request instanceof Request.Promote // a drill promises nothing about the frames of other sites
-                && !world.setAudit.isRecorded(result.epoch()) // the arbiter has come first
+                && !world.setAudit.wasElected(host, result.epoch()) // the arbiter has come first
                 && result.epoch().cause() == StreamEpoch.Cause.TAKE_OVER
                 && parent.equals(host.holdings.reign.parent)) {
             checkLoss(result);

@@ -1,6 +1,8 @@
 package io.venation.link.internal.sim;
 
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.StreamEpoch;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.site.StreamList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,6 +38,9 @@ final class SecondStream {
 
     /** The streams that some site has still had at a forced promotion with an arbiter. The promoted site can have missed their deletion. */
     private final Set<UUID> forced = new HashSet<>();
+
+    /** The streams that an original has deleted while it was alone, so that no other site had to confirm it. */
+    private final Set<UUID> deletedAlone = new HashSet<>();
 
     private boolean isForced;
     private long nextMs;
@@ -80,6 +85,10 @@ final class SecondStream {
                     && asked.contains(former)
                     && !deletedLocally.contains(former)) {
                 deleted.add(former);
+                final SiteState list = StoredState.read(host.disk, LIST);
+                if (list != null && Watermark.isAlone(list)) {
+                    deletedAlone.add(former);
+                }
             }
         }
     }
@@ -176,7 +185,11 @@ final class SecondStream {
     /** Checks the stream on which all sites agree. A forced promotion or a lost record can undo a command. */
     void audit(final Host original) {
         final UUID streamId = idAt(original);
-        if (streamId != null && deleted.contains(streamId) && !forced.contains(streamId) && !mayBeUndone()) {
+        if (streamId != null
+                && deleted.contains(streamId)
+                && !forced.contains(streamId)
+                && !(deletedAlone.contains(streamId) && wasTakenOver(original))
+                && !mayBeUndone()) {
             world.fail("a deleted stream has returned");
         }
         if (created.stream()
@@ -186,6 +199,10 @@ final class SecondStream {
                         && !(replaced.contains(id) && (isForced || mayBeUndone())))) {
             world.fail("a stream is gone, although nobody has deleted it");
         }
+    }
+
+    private static boolean wasTakenOver(final Host host) {
+        return stateAt(host).lineage.epochs().stream().anyMatch(epoch -> epoch.cause() == StreamEpoch.Cause.TAKE_OVER);
     }
 
     private boolean mayBeUndone() {

@@ -144,10 +144,19 @@ final class SetAudit {
         return owner != null
                 && owner.holdings.state != null
                 && owner.holdings.state.epoch().equals(epoch)
-                && owner.disk.files(SecondStream.LIST).stream()
-                        .filter(file -> file.contains("/frames-") || file.contains("/pending-"))
-                        .anyMatch(file -> new String(owner.disk.read(file), StandardCharsets.ISO_8859_1)
-                                .contains(" " + epoch.id() + " "));
+                && lists(owner, epoch);
+    }
+
+    /** Returns the same for the last row that a site has written. The arbiter can have lost that row since. */
+    boolean wasElected(final Host host, final StreamEpoch epoch) {
+        return isRecorded(epoch) || (host.equals(original) && lists(host, epoch));
+    }
+
+    private static boolean lists(final Host host, final StreamEpoch epoch) {
+        return host.disk.files(SecondStream.LIST).stream()
+                .filter(file -> file.contains("/frames-") || file.contains("/pending-"))
+                .anyMatch(file ->
+                        new String(host.disk.read(file), StandardCharsets.ISO_8859_1).contains(" " + epoch.id() + " "));
     }
 
     /** Checks the stream of the last original. */

@@ -50,7 +50,9 @@ final class LinkSimulationTest {
     @Test
     void shouldLeaveNothingOfARunInMemory() {
         final Reference<?> trace = runWithTrace(13);
-        System.gc();
+        for (int i = 0; i < 10 && !trace.refersTo(null); i++) { // a cleaner can keep it for one collection
+            System.gc();
+        }
         assertTrue(trace.refersTo(null));
     }
 
@@ -75,6 +77,24 @@ final class LinkSimulationTest {
     @Test
     void shouldTellAnEmptySiteHowToCopyADrill() {
         assertNull(runWithAllKinds(660_110_005_127_554L).failure());
+    }
+
+    /** The reader has started before its site got an id. Damage then resets the control file, and the site becomes a copy. */
+    @Test
+    void shouldKeepAReaderAtTheWatermarkAfterDamageToTheControlFile() {
+        assertNull(runWithAllKinds(660_110_005_143_535L).failure());
+    }
+
+    /** The site takes over by itself while a switchover waits, and the arbiter then returns to an older record. */
+    @Test
+    void shouldNotBlameACommandForAnAutomaticFailover() {
+        assertNull(runWithAllKinds(660_110_005_139_325L).failure());
+    }
+
+    /** The original deletes a stream while it is alone. The operator then forces the other site, which still has that stream. */
+    @Test
+    void shouldAgreeOnAStreamWhoseDeletionAForcedSiteHasMissed() {
+        assertNull(runWithAllKinds(660_110_005_145_524L).failure());
     }
 
     /** The last report of the new original is from before its take-over, and its connection has not timed out yet. */
