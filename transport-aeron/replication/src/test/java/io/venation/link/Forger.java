@@ -66,7 +66,8 @@ final class Forger implements SessionHandler {
 
     @Override
     public int onTurn() {
-        if (awaitsRequest || sentCount == messages.size() || session.flush() == 0) {
+        // The flush comes first, because the handshake waits if the stream had no room for it.
+        if (session.flush() == 0 || awaitsRequest || sentCount == messages.size()) {
             return 0;
         }
         messages.get(sentCount++).accept(session);
