@@ -28,7 +28,7 @@ import java.util.WeakHashMap;
  */
 final class NoteSearch {
     private static final int DIRECTORY_LIMIT = 4_096;
-    /** Has no {@link Path}, because that would keep its file system, and so the content of a simulated disk. */
+    /** The directories are strings, because a {@link Path} would keep a simulated file system in memory. */
     private static final Map<FileSystem, SequencedMap<String, NoteSearch>> BY_DIRECTORY = new WeakHashMap<>();
 
     /** Identifies the content of a segment. */

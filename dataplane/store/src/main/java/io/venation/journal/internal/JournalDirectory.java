@@ -36,7 +36,7 @@ public final class JournalDirectory {
         if (!Files.exists(directory)) {
             return false;
         }
-        if (!Files.readAttributes(directory, BasicFileAttributes.class).isDirectory()) { // it throws for a dead disk
+        if (!Files.readAttributes(directory, BasicFileAttributes.class).isDirectory()) { // reports a dead disk too
             throw new StoreException(directory, "is not a directory. Choose another one for the journal");
         }
         if (SegmentFiles.list(directory).length > 0 || hasOnlyState(directory)) {

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
  * </ul>
  *
  * <p>A copy of a busy stream never has the last frame. So each <i>round</i> notes the ends at the peers, and lasts until this site has
- * reached them, or for {@link #LAG_NS}. A ready site that the set has dropped gets no such time. The answer changes when two rounds agree.
- * One thread.
+ * reached them, or for {@link #LAG_NS}. If the set has dropped a ready site, its round ends at once. The answer changes when two rounds
+ * agree. One thread.
  */
 final class Readiness {
     static final String STARTING = "the link starts";
@@ -58,7 +58,7 @@ final class Readiness {
     private long obstacleNs;
     private boolean hasLastRoundPassed;
     private boolean hasBeenReady;
-    /** Whether the site was an original or in the set when a round has last passed. */
+    /** Whether the site was an original or a member in the last round that passed. */
     private boolean hasHadPlace;
 
     private String problem = STARTING;

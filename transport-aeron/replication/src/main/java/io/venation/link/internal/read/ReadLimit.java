@@ -25,7 +25,7 @@ public final class ReadLimit {
     private final Path directory;
     private final JournalControl control;
     private boolean hasId;
-    /** Of the state, when the reader has last looked for the id. */
+    /** The commit of the state at which the reader last looked for the id. */
     private long commit;
 
     private boolean readsUnacknowledged;

@@ -177,7 +177,7 @@ final class SourceChoice {
                                 || other.journal().streamId().equals(drill.streamId())));
         if (!isOnly) {
             stream.logOnce(link.name() + " is in a drill, so this site waits for the stream of its other peers."
-                    + " To copy the drill, start the link without the lost ones as a --peer");
+                    + " To copy the drill instead, remove each lost site from --peer, and start the link again");
         }
         return isOnly;
     }

@@ -147,7 +147,7 @@ final class SetAudit {
                 && lists(owner, epoch);
     }
 
-    /** Returns the same for the last row that a site has written. The arbiter can have lost that row since. */
+    /** Like {@link #isRecorded}, but the last written row also counts if the arbiter has lost it since. */
     boolean wasElected(final Host host, final StreamEpoch epoch) {
         return isRecorded(epoch) || (host.equals(original) && lists(host, epoch));
     }
