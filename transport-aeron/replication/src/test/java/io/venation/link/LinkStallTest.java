@@ -205,9 +205,25 @@ final class LinkStallTest extends LinkSites {
     }
 
     @Test
+    void shouldNotTakeItsOwnBeatForAnAnswerOfTheSink() throws Exception {
+        connect("a");
+        try (JournalControl control = JournalControl.open(folder.resolve("a"))) {
+            until(() -> control.peer("sink").confirmed() == 1);
+            do { // a message of the sink can still be on its way
+                control.peer("sink").heard(1);
+                skipSecond();
+                source.doWork();
+            } while (control.peer("sink").heardMs() != 1);
+            assertStreaming("a");
+        }
+    }
+
+    @Test
     void shouldReportASinkThatDoesNotAnswerBeforeItIsDisconnected() throws Exception {
         connect("a");
+        hangDisk();
         write("a", LONG_FRAME);
+        until(() -> sink.sink().journal().next() == 2); // a frame that is still being sent does not wait yet
         while (status("a").state() == SiteStatus.State.STREAMING) {
             skipSecond();
             source.doWork();

@@ -142,7 +142,7 @@ final class Feed {
         watermark.onReport(report.timeNs());
         sinkDurable = durable;
         repair.peer(durable, isTrusted ? Long.MAX_VALUE : 0);
-        stream.alone.onHeard(peer.name);
+        onHeard();
         confirm();
         stream.timeCommits();
     }
@@ -164,7 +164,7 @@ final class Feed {
         confirmedEnd = follower.confirm(sinkDurable, comparison.epochId);
     }
 
-    void onPing() {
+    void onHeard() {
         if (peer.hasEntry()) {
             peer.entry().heard(source.env.epochClock().time());
         }

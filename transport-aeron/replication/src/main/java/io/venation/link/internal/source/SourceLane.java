@@ -176,7 +176,7 @@ final class SourceLane extends Lane {
     @Override
     public void onPing() {
         if (state() == State.STREAMING && stream().loss() == null) {
-            feed.onPing();
+            feed.onHeard();
         }
     }
 
