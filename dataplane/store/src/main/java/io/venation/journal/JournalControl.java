@@ -1,5 +1,6 @@
 package io.venation.journal;
 
+import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.ControlFile;
@@ -452,6 +453,24 @@ public final class JournalControl implements JournalView, AutoCloseable {
      */
     public Position durablePosition() {
         return Position.of(file.get(hints.durable));
+    }
+
+    /**
+     * Returns the end of the durable frames that the segments still have. The {@linkplain #durablePosition() durable position} can be beyond
+     * frames that the disk has lost. Call it only while no writer has the journal open.
+     *
+     * @param kernels of the calling thread.
+     * @return the position, or null if its chain head is unknown.
+     * @throws IOException if the disk fails.
+     */
+    public Position presentEnd(final FrameKernels kernels) throws IOException {
+        try (JournalReader reader = new JournalReader(directory, this, kernels)) {
+            if (!reader.lacksLastFrame()) {
+                return durablePosition();
+            }
+        }
+        final JournalEnd end = JournalEnd.find(directory, this, kernels);
+        return end.chainHead() == null ? null : new Position(end.next(), end.chainHead());
     }
 
     /**

@@ -13,6 +13,7 @@ import io.venation.journal.Retention;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.JournalDirectory;
 import io.venation.journal.internal.PeerStatus;
+import io.venation.journal.internal.SegmentFiles;
 import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.aeron.LinkAgent;
@@ -22,9 +23,11 @@ import io.venation.link.internal.site.Promotion;
 import io.venation.session.SessionEndpoint;
 import io.venation.transfer.Turns;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -392,6 +395,21 @@ final class ThreeSitesTest extends LinkSites {
 
         assertEquals("", promote("a", true).missing());
         assertEquals(read("b/s"), read("a/s"));
+    }
+
+    @Test
+    void shouldTakeBackTheLostEndOfAnOriginalBeforeItsNewEpoch() throws Exception {
+        copyToB();
+        stop("a");
+        try (FileChannel segment = FileChannel.open(SegmentFiles.path(journal("a"), 0), StandardOpenOption.WRITE)) {
+            segment.truncate(segment.size() / 2);
+        }
+        start("a"); // without a peer, it has no lane that could bring the frames
+        start("b", "a");
+        final Answer.Promoted result = promote("a", true);
+
+        assertEquals("", result.missing());
+        assertEquals(texts("x", 3), read("a/s"));
     }
 
     @Test

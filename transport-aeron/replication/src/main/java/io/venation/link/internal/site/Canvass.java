@@ -4,6 +4,7 @@ import io.venation.frame.internal.PrintableText;
 import io.venation.frame.internal.SealedFrameLayout;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.PeerStatus;
 import io.venation.journal.internal.StreamContent;
@@ -77,20 +78,18 @@ final class Canvass {
         return isClone ? 0 : Math.min(journal.durable(), own.fork(journal.lineage(), StreamEpoch::sequence));
     }
 
-    /** Requests the next frames, unless the connection is busy. */
-    void fetch(final Heard source) {
-        final JournalControl.Position end = stream.served.control.durablePosition();
-        if (end != null) {
-            source.via()
-                    .fetch
-                    .tryRequest(
-                            stream.name, end, frames -> fetched = new Fetched(source, end, ByteBuffer.wrap(frames)));
-        }
+    /** Requests the frames after the end of the journal, unless the connection is busy. */
+    void fetch(final Heard source, final ChainPosition end) {
+        final JournalControl.Position start = new JournalControl.Position(end.sequence(), end.chainHead());
+        source.via()
+                .fetch
+                .tryRequest(
+                        stream.name, start, frames -> fetched = new Fetched(source, start, ByteBuffer.wrap(frames)));
     }
 
     /** Returns whether a connection has failed to bring the next frame. */
-    boolean hasFailed(final ReportExchange via) {
-        return Objects.equals(lacking.get(via), stream.served.control.durable());
+    boolean hasFailed(final ReportExchange via, final long next) {
+        return Objects.equals(lacking.get(via), next);
     }
 
     boolean hasFetched() {

@@ -10,7 +10,6 @@ import io.venation.journal.internal.SegmentHeader;
 import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SharedPosition;
 import io.venation.journal.internal.SiteRole;
-import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.replica.Effect;
@@ -64,6 +63,9 @@ final class RoleChanges implements AutoCloseable {
 
     /** Of the present decision. */
     private int stepCount;
+
+    /** Of the journal in the last situation. */
+    private ChainPosition end;
 
     /** Null if the last effects have changed the situation. */
     private Watched watched;
@@ -173,6 +175,7 @@ final class RoleChanges implements AutoCloseable {
             canvass.appendFetched();
         }
         watched = watch(); // before the other facts, so that no later change is missed
+        end = findEnd();
         final IdentityHashMap<Neighbour, Heard> neighbours = new IdentityHashMap<>();
         final List<Neighbour> described = new ArrayList<>();
         for (final Heard each : heard) {
@@ -207,14 +210,20 @@ final class RoleChanges implements AutoCloseable {
         return stream.served.control;
     }
 
-    private Event.Own own() {
-        final SiteState state = control().state();
+    /** A take-over gives up the frames that the disk has lost, so it must first fetch them like any others that it lacks. */
+    private ChainPosition findEnd() throws IOException {
+        final JournalControl.Position found = intent == Event.Intent.FORCED && !FrameJournal.hasWriter(stream.directory)
+                ? control().presentEnd(stream.site.env.kernels())
+                : control().durablePosition();
+        return found == null
+                ? new ChainPosition(control().durable(), SegmentHeader.NO_HEAD)
+                : new ChainPosition(found.sequence(), found.chainHead());
+    }
 
-        final JournalControl.Position end = control().durablePosition();
-        final long durable = end == null ? control().durable() : end.sequence();
+    private Event.Own own() {
         return new Event.Own(
-                state,
-                new ChainPosition(durable, end == null ? SegmentHeader.NO_HEAD : end.chainHead()),
+                control().state(),
+                end,
                 control().expectedEnd(),
                 control().damaged(),
                 watched.isLocked(),
@@ -244,7 +253,7 @@ final class RoleChanges implements AutoCloseable {
                                             ticket,
                                             journal.site().tag(),
                                             control().state().epoch().id());
-                case FAILED_FETCH -> canvass.hasFailed(heard.via());
+                case FAILED_FETCH -> canvass.hasFailed(heard.via(), end.sequence());
             };
             if (holds) {
                 facts.add(fact);
@@ -290,7 +299,7 @@ final class RoleChanges implements AutoCloseable {
                 stream.site.links.forEach(link -> link.sink().hurry());
             }
             case Effect.Fetch(List<Neighbour> sources) ->
-                sources.forEach(source -> canvass.fetch(neighbours.get(source)));
+                sources.forEach(source -> canvass.fetch(neighbours.get(source), end));
             case Effect.Enter(StreamEpoch grant, List<String> warnings) -> enter(grant, warnings);
             case Effect.TakeOver(String cause, String whereabouts) -> takeOver(cause, whereabouts);
             case Effect.Refuse(String reason, boolean advisesForce) ->
