@@ -147,9 +147,11 @@ final class SetAudit {
                 && lists(owner, epoch);
     }
 
-    /** Like {@link #isRecorded}, but the last written row also counts if the arbiter has lost it since. */
+    /** Like {@link #isRecorded}, but the last row that was written to each arbiter counts, even if it is lost or overruled. */
     boolean wasElected(final Host host, final StreamEpoch epoch) {
-        return isRecorded(epoch) || (host.equals(original) && lists(host, epoch));
+        return world.arbiter != null
+                && world.arbiter.lastOriginals.values().stream().anyMatch(tag -> host.equals(ownerOf(tag)))
+                && lists(host, epoch);
     }
 
     private static boolean lists(final Host host, final StreamEpoch epoch) {

@@ -62,6 +62,9 @@ final class SimulatedArbiter {
     /** By site: the server in its settings, if that is not the {@link #server} any more. */
     private final Map<Host, Server> formerServers = new HashMap<>();
 
+    /** By the cluster of each arbiter: the original of the last row that a site has written there. */
+    final Map<Long, Long> lastOriginals = new HashMap<>();
+
     private Server server = new Server(1);
     private byte[] backup = {};
 
@@ -157,6 +160,9 @@ final class SimulatedArbiter {
         final Row former = own.rowOf(own.value);
         final Row written = own.rowOf(next);
         own.value = next;
+        if (written != null) {
+            lastOriginals.put(own.cluster, written.original());
+        }
         if (written == null
                 ? Objects.equals(former, row)
                 : Generations.admits(highestGeneration, written.generation())) {

@@ -85,10 +85,14 @@ final class LinkSimulationTest {
         assertNull(runWithAllKinds(660_110_005_143_535L).failure());
     }
 
-    /** The site takes over by itself while a switchover waits, and the arbiter then returns to an older record. */
-    @Test
-    void shouldNotBlameACommandForAnAutomaticFailover() {
-        assertNull(runWithAllKinds(660_110_005_139_325L).failure());
+    /**
+     * The site takes over by itself while a switchover waits. In the first run, the arbiter then returns to an older record. In the second,
+     * the operator has forced the original to continue alone with another arbiter.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {660_110_005_139_325L, 660_110_005_515_876L})
+    void shouldNotBlameACommandForAnAutomaticFailover(final long seed) {
+        assertNull(runWithAllKinds(seed).failure());
     }
 
     /** The original deletes a stream while it is alone. The operator then forces the other site, which still has that stream. */
