@@ -1,5 +1,6 @@
 package io.venation.link.internal.sim;
 
+import io.venation.journal.internal.SiteRole;
 import io.venation.journal.internal.StreamEpoch;
 import io.venation.link.internal.request.Answer;
 import io.venation.link.internal.request.Request;
@@ -11,14 +12,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Runs what {@code venation link promote} runs, and checks that its output is true. */
 final class PromoteProgram extends Program {
+    /** A promotion gives up frames that have not arrived for so long. */
+    private static final long STALL_MS = 12_000;
+
     private final Request request;
     private final Reign parent;
     private final boolean hadOriginal;
     private final List<Host> startPeers;
     private final List<MemoryChannel> startChannels;
+    private final long startMs;
+    /** Those of the start, whichever site has opened them. */
+    private final List<MemoryChannel> connections;
 
     /** By each other site of the same reign: the number of its messages at the start. */
     private final Map<Host, Long> counts = new LinkedHashMap<>();
@@ -43,6 +51,11 @@ final class PromoteProgram extends Program {
                 .findAny()
                 .orElse(world.listed(host));
         startChannels = acceptedChannels();
+        startMs = world.nowMs();
+        connections = host.running(ServiceProgram.class).stream()
+                .flatMap(service -> Stream.concat(service.channels.stream(), service.dialed.stream()))
+                .filter(MemoryChannel::hasReport)
+                .toList();
         for (final Host other : world.hosts) {
             if (!other.equals(host) && isWitness(other)) {
                 other.holdings.passForks();
@@ -131,8 +144,28 @@ final class PromoteProgram extends Program {
                     && !output.contains("no other site was asked")) {
                 world.fail(this + " gives up the messages " + end + " to " + (count - 1) + " of " + other
                         + ", and does not name that site");
+            } else if (count > end
+                    && other.holdings.frameEnd() > result.epoch().sequence()
+                    && !isNamed(other, result.warnings().toString())
+                    && couldSend(other, result.epoch().sequence())) {
+                world.fail(this + " gives up the frames from " + result.epoch().sequence() + " on, although " + other
+                        + " has them and has answered");
             }
         });
+    }
+
+    /** Returns whether a copy with trusted frames has been connected during the whole command, and that has not ended by a timeout. */
+    private boolean couldSend(final Host other, final long next) {
+        return world.nowMs() - startMs < STALL_MS
+                && isWitness(other)
+                && other.holdings.state.role() instanceof SiteRole.Copy
+                && other.holdings.state.first <= next
+                && !other.isDrilled
+                && !other.holdings.isRelayed
+                && host.holdings.staleSegment == null
+                && !world.siteAudit.hasTwinMessage(other)
+                && !world.siteAudit.hasTwinMessage(host)
+                && connections.stream().anyMatch(channel -> channel.peerHost.equals(other) && !channel.isEnded());
     }
 
     /** A site is known if it is in the list of peers, or has been connected during the whole command. */

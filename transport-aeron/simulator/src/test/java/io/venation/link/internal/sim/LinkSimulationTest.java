@@ -710,6 +710,22 @@ final class LinkSimulationTest {
 
     @Test
     @Tag("slow")
+    void shouldFindPromotionThatWaitsForNoFrames() throws ReflectiveOperationException {
+        final String attempt = "io.venation.link.internal.replica.Attempt";
+        new PlantedBug(
+                        attempt,
+                        "ofCopy(",
+                        code -> code.loadConstant("")
+                                .invokestatic(
+                                        ClassDesc.of(attempt).nested("Obstacle"),
+                                        "of",
+                                        MethodTypeDesc.ofDescriptor("(Ljava/lang/String;)Ljava/util/Optional;"))
+                                .areturn())
+                .assertFound(327, "has them and has answered", LinkFault.FAILOVER);
+    }
+
+    @Test
+    @Tag("slow")
     void shouldFindPromotionThatHidesAKnownLoss() throws ReflectiveOperationException {
         new PlantedBug(
                         "io.venation.link.internal.site.Losses",
