@@ -93,7 +93,7 @@ public final class Follower {
         final boolean isEmpty = end <= first && first > all.control.first();
         final long counted = state == State.COUNTING && !isEmpty ? end : Math.min(end, entry.confirmed());
         entry.first(first);
-        entry.confirm(counted, epochId, entry.heardMs()); // the source repeats this without a word from the peer
+        entry.confirm(counted, epochId, entry.heardMs()); // the source also calls this while the peer is silent
         return counted;
     }
 }

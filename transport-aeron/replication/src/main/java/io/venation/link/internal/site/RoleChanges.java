@@ -64,7 +64,7 @@ final class RoleChanges implements AutoCloseable {
     /** Of the present decision. */
     private int stepCount;
 
-    /** Of the journal in the last situation. */
+    /** The end of the journal in the last situation. */
     private ChainPosition end;
 
     /** Null if the last effects have changed the situation. */

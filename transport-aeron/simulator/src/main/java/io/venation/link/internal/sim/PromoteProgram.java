@@ -25,7 +25,7 @@ final class PromoteProgram extends Program {
     private final List<Host> startPeers;
     private final List<MemoryChannel> startChannels;
     private final long startMs;
-    /** Those of the start, whichever site has opened them. */
+    /** The connections that had a report at the start, whichever site has opened them. */
     private final List<MemoryChannel> connections;
 
     /** By each other site of the same reign: the number of its messages at the start. */
@@ -154,7 +154,7 @@ final class PromoteProgram extends Program {
         });
     }
 
-    /** Returns whether a copy with trusted frames has been connected during the whole command, and that has not ended by a timeout. */
+    /** Returns whether a copy with trusted frames was connected during the whole command. A command that has timed out is excused. */
     private boolean couldSend(final Host other, final long next) {
         return world.nowMs() - startMs < STALL_MS
                 && isWitness(other)
